@@ -78,7 +78,10 @@ type RawRecord struct {
 	// Pushed marks a request's body. A [Decoder] may allow it more bytes, since its sender can't split it.
 	Pushed bool
 	// AccountPrefix is put before each identifier of the type account, for a sender whose users' ids may equal another's.
+	// It is a brand and a colon, and every identifier gets that brand.
 	AccountPrefix string
+	// KeepsFormerPseudonyms asks for the pseudonyms of release 0.4.0, to recognise a repeat of what was sent then.
+	KeepsFormerPseudonyms bool
 }
 
 // Fetch is what one poll returned for one partition.

@@ -137,7 +137,7 @@ func buildRouter(mux *http.ServeMux, callers access.Authenticator, cfg Config) (
 	if callers.Provider != nil {
 		addSignInRoutes(r, callers.Provider)
 	}
-	(&eventAPI{Parts: parts, switches: &r.Switches}).addRoute(r, plan, policy)
+	(&eventAPI{Parts: parts, switches: &r.Switches, domain: domain}).addRoute(r, plan, policy)
 	(&deadLetterAPI{parts}).addRoutes(r)
 	feeds := &feedHub{cluster: cluster, encoder: cfg.Encoder, policy: policy}
 	(&liveAPI{feeds: feeds, recordRules: listRecordRules(plan, policy), audit: cfg.Audit}).addRoute(r, plan, liveExample)

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
@@ -41,10 +42,10 @@ func (a *eventAPI) submitBatch(ctx context.Context, members [][]operators.Event)
 			fmt.Sprintf("the batch has %d events, but the limit is %d; no event was applied, "+
 				"so split the batch and resend it", len(members), maxBatchEvents))
 	}
-	all := &route.Response[outcomeBody]{}
+	all, forecastTime := &route.Response[outcomeBody]{}, new(atomic.Int64)
 	for _, run := range runs {
 		taken := len(all.Body.Events)
-		answers, err := a.submitRun(ctx, run)
+		answers, err := a.submitRun(ctx, run, forecastTime)
 		switch {
 		case err != nil && taken == 0 && len(run) == 1:
 			return nil, err
@@ -72,13 +73,15 @@ func cutRuns(members [][]operators.Event) (runs [][][]operators.Event) {
 	return runs
 }
 
-func (a *eventAPI) submitRun(ctx context.Context, run [][]operators.Event) ([]*route.Response[outcomeBody], error) {
+func (a *eventAPI) submitRun(
+	ctx context.Context, run [][]operators.Event, forecastTime *atomic.Int64,
+) ([]*route.Response[outcomeBody], error) {
 	answers, errs := make([]*route.Response[outcomeBody], len(run)), make([]error, len(run))
 	submit := func(i int) {
 		if e := &run[i][0]; e.Reject != nil {
 			e.Source, e.ID = cmp.Or(e.Source, backend.APISource), cmp.Or(e.ID, rand.Text()) // replies are found by them
 		}
-		answers[i], errs[i] = a.submitWithVariants(ctx, run[i])
+		answers[i], errs[i] = a.submitWithVariants(ctx, run[i], forecastTime)
 	}
 	var others sync.WaitGroup
 	for i := 1; i < len(run); i++ {

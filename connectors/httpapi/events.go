@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"sync/atomic"
+	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -22,6 +24,7 @@ import (
 type eventAPI struct {
 	backend.Parts
 	switches *route.Switches
+	domain   *Domain
 }
 
 // addRoute admits whoever may send some event. Each event has a rule of its own, which the document shows too.
@@ -60,7 +63,7 @@ func (a *eventAPI) submitEvent(ctx context.Context, in *backend.EventBody) (*rou
 		return nil, err
 	}
 	if len(members) == 1 {
-		return a.submitWithVariants(ctx, members[0])
+		return a.submitWithVariants(ctx, members[0], new(atomic.Int64))
 	}
 	all, err := a.submitBatch(ctx, members)
 	if err != nil {
@@ -74,8 +77,24 @@ func (a *eventAPI) submitEvent(ctx context.Context, in *backend.EventBody) (*rou
 }
 
 // submitWithVariants submits an event and the variants that follow it.
-func (a *eventAPI) submitWithVariants(ctx context.Context, events []operators.Event) (*route.Response[outcomeBody], error) {
+func (a *eventAPI) submitWithVariants(
+	ctx context.Context, events []operators.Event, forecastTime *atomic.Int64,
+) (*route.Response[outcomeBody], error) {
 	what := "event " + events[0].ID
+	// Links go first, so that the event meets the customer, or the erasure, that is stored under a former pseudonym.
+	var later []operators.Event
+	for _, e := range events[1:] {
+		if !a.Intake.IsDerived(&e, &events[0]) {
+			later = append(later, e)
+			continue
+		}
+		// A link that is rejected becomes a dead letter, and is no reason to refuse the event.
+		_, err := a.Cluster.Submit(ctx, e, false)
+		if err != nil {
+			return nil, problem.OfCommand(what, err)
+		}
+	}
+	forecast := a.readForecast(ctx, events, forecastTime)
 	reply, err := a.Cluster.Submit(ctx, events[0], false)
 	if err != nil {
 		return nil, problem.OfCommand(what, err)
@@ -90,7 +109,7 @@ func (a *eventAPI) submitWithVariants(ctx context.Context, events []operators.Ev
 		reply.Code = events[0].Type
 	}
 	// Also after a duplicate: the earlier request may have stopped between the events.
-	for _, e := range events[1:] {
+	for _, e := range later {
 		next, err := a.Cluster.Submit(ctx, e, false)
 		if err != nil {
 			return nil, problem.New(http.StatusGatewayTimeout, problem.CodeUnknown,
@@ -101,8 +120,35 @@ func (a *eventAPI) submitWithVariants(ctx context.Context, events []operators.Ev
 		}
 	}
 	answer := outcomeOf(reply)
+	answer.Body.noteForecast(forecast)
 	a.noteOff(ctx, &answer.Body, &events[0])
 	return answer, nil
+}
+
+// readForecast limits all forecasts of a request to a quarter of its time. A group that can't be read must not prevent
+// an event, or the rest of its batch. spent is the time that the earlier forecasts took.
+func (a *eventAPI) readForecast(ctx context.Context, events []operators.Event, spent *atomic.Int64) Forecast {
+	if a.domain.Forecast == nil {
+		return Forecast{}
+	}
+	began, budget := time.Now(), a.Timeout/4-time.Duration(spent.Load())
+	if deadline, ok := ctx.Deadline(); ok {
+		budget = min(budget, deadline.Sub(began)/2)
+	}
+	forecast := a.domain.Forecast(ctx, a.Stages, events, began.Add(budget))
+	spent.Add(int64(time.Since(began)))
+	return forecast
+}
+
+// noteForecast also applies to a duplicate, whose sender may have missed the first response.
+func (b *outcomeBody) noteForecast(f Forecast) {
+	if b.Outcome != core.OutcomeApplied && (b.Outcome != core.OutcomeDuplicate || f.SparesDuplicate) {
+		return
+	}
+	b.Detail = cmp.Or(b.Detail, f.Detail)
+	if f.Refusal != "" {
+		b.Outcome, b.Code = core.OutcomeRefused, f.Refusal
+	}
 }
 
 // noteOff tells the sender of an event if its feature is switched off.
@@ -126,7 +172,7 @@ type outcomeBody struct {
 	Code       string `json:"code,omitempty" doc:"why the event was dead-lettered or rejected; for an ignored event, the type under which it is counted"`
 	DeadLetter string `json:"dead_letter,omitempty" doc:"id of the dead letter"`
 	Decision   string `json:"decision,omitempty" doc:"id of the decision"`
-	Detail     string `json:"detail,omitempty" doc:"human-readable explanation of the code, or a note that a feature is disabled"`
+	Detail     string `json:"detail,omitempty" doc:"human-readable explanation of the code, or a note on a disabled feature or on what the event left undone"`
 
 	Off []route.FeatureOff `json:"off,omitempty" doc:"disabled features that the event needs"`
 

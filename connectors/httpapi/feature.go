@@ -1,11 +1,14 @@
 package httpapi
 
 import (
+	"context"
 	"fmt"
+	"time"
 
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
@@ -21,7 +24,7 @@ type Feature struct {
 }
 
 // Domain is what the API must be told about a family of operators, such as those of retail, to give a
-// restricted token any of their events, records and answers. All fields but Codes and LiveExample are required.
+// restricted token any of their events, records and answers. Only Codes, Forecast and LiveExample are optional.
 type Domain struct {
 	// Declares tells the family's types from a user's, whose ports may have the same names. A feature's
 	// rule for a lookup or a list holds only if the answer or the item is of such a type.
@@ -30,6 +33,9 @@ type Domain struct {
 	NewPolicy func(plan *topology.Plan, stages *backend.Stages) access.Policy
 	// Codes are the features' problem codes, by status, in the order of the OpenAPI document.
 	Codes map[int][]string
+	// Forecast is called with an event and its variants just before /v1/events submits them. It must return by the
+	// deadline, which is earlier than that of ctx.
+	Forecast func(ctx context.Context, stages *backend.Stages, events []operators.Event, deadline time.Time) Forecast
 
 	// Matches reports whether a plan is the family's own, perhaps with additions, and does not just borrow from it.
 	// Such a plan gets the texts below, and the family's queries get no routes below /v1/queries.
@@ -38,6 +44,14 @@ type Domain struct {
 	Title, Description string
 	// LiveExample is an example of the live feed's parameter types.
 	LiveExample string
+}
+
+// Forecast says what an event will leave undone although the cluster accepts it. The zero value says nothing.
+type Forecast struct {
+	Detail  string // for the response
+	Refusal string // the response's code, if the event will achieve nothing
+
+	SparesDuplicate bool // the event may have had its effect when it was first sent
 }
 
 // noDomain is the domain of a server whose features have none. It knows no type, so it fails closed.

@@ -193,7 +193,8 @@ func TestRecordsMeetMessagesInFlight(t *testing.T) {
 			m.Skip(state.Millisecond)
 			if n%4 == 0 { // the last of these is a link
 				kind, proof := []string{"identity.linked", "identity.split"}[n/4%2], []string{`,"authenticated":true`, ""}[n/4%2]
-				m.send(kind, `"identifiers":[%s,%s]%s`, nameInMall(0, 0), nameInMall(0, 1), proof)
+				// Without a rule, a split would keep both in one home, and no records would move.
+				m.send(kind, `"identifiers":[%s,%s],"rule":"login"%s`, nameInMall(0, 0), nameInMall(0, 1), proof)
 			} else {
 				m.send("product.viewed", `"customer":[%s],"channel":"own_online","sku":"Alder-0"`, nameInMall(0, random.IntN(2)))
 				views++

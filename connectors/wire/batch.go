@@ -14,7 +14,9 @@ import (
 // others. Members inherit the record's headers. Batches do not nest.
 func (tx *txn) decodeBatch(members [][]byte, emit func(operators.Event)) {
 	topic, shared := tx.topic, tx.headers
-	record := &connectors.RawRecord{Offset: tx.raw.Offset, Time: tx.raw.Time, Key: tx.raw.Key, OnUnknown: tx.raw.OnUnknown, AccountPrefix: tx.raw.AccountPrefix}
+	record := &connectors.RawRecord{Offset: tx.raw.Offset, Time: tx.raw.Time, Key: tx.raw.Key,
+		OnUnknown: tx.raw.OnUnknown, AccountPrefix: tx.raw.AccountPrefix,
+		KeepsFormerPseudonyms: tx.raw.KeepsFormerPseudonyms}
 	for _, header := range []*[]byte{&shared.id, &shared.source, &shared.typ} {
 		if len(*header) > MaxStringBytes { // refused alike, without each member reading all of it
 			*header = bytes.Repeat([]byte{'?'}, MaxStringBytes+1)

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"sync"
+	"sync/atomic"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire/document"
@@ -20,6 +21,12 @@ type Decoder struct {
 	keepsKeys func() bool     // see KeepKeysIf
 	inputs    map[string]bool // the types of a custom topology; nil for the shipped one
 	typeHint  string          // lists them
+
+	readLevel   func() int  // see FollowLevel; may be nil
+	hasSubjects atomic.Bool // readLevel has reached feature.Subjects
+
+	readFoundingLevel func() int  // see FollowFoundingLevel; may be nil
+	isNewCluster      atomic.Bool // readFoundingLevel has reached feature.Subjects
 
 	takesReports bool // a custom topology takes the shipped tags.read
 	replays      bool // see UseReplayClock
@@ -136,6 +143,7 @@ func (d *Decoder) Unmarshal(typeName string, body []byte) operators.Event {
 
 func (tx *txn) beginRecord(topic string, r *connectors.RawRecord) {
 	tx.topic, tx.raw, tx.in.accountPrefix = topic, r, r.AccountPrefix
+	tx.in.keepsFormer = r.KeepsFormerPseudonyms
 	tx.headers.read(r.Headers)
 	tx.root = document.None
 	tx.in.doc, tx.in.decoder, tx.in.privacy = &tx.doc, tx.decoder, tx.decoder.privacy

@@ -23,7 +23,7 @@ import (
 // share.
 //
 //   - phone: E.164 (ITU-T), numbers without a country code taken from region;
-//     an extension is not part of it
+//     reviseIdentifier adds the extension
 //   - email: lower case, the domain in its ASCII form (IDNA 2008)
 //   - any other: NFC, as typed, without white space around it
 //

@@ -15,6 +15,11 @@ func IsPlaceholder(value string) bool {
 	return !isMeaningful(value) || isFiller(value) || defaultBlocker().isBlocked(value)
 }
 
+// IdentifiesNobody is [IsPlaceholder] for a value whose type is known, so it also recognises masked values.
+func IdentifiesNobody(typ, value string) bool {
+	return IsPlaceholder(value) || isStandIn(strings.ToLower(strings.TrimSpace(typ)), value)
+}
+
 var defaultBlocker = sync.OnceValue(func() *Pseudonymiser { return NewKeylessDecoder().privacy })
 
 // maxFillerBytes is above the length of every filler with its brackets.
@@ -70,7 +75,7 @@ func isFillerInDescription(text string) bool {
 	return isFiller(text) && (!isOneWord || strings.EqualFold(text, "false"))
 }
 
-// admitFiller reports whether a filler in the list of identifiers at hand names what is stored under it.
+// admitFiller reports whether a filler or stand-in in the list at hand names what is stored under it.
 // It does in a split, and in an erasure or withdrawal of nothing else. Beside a real identifier a filler is an
 // empty cell, which would reach everybody who has shared it.
 func (r *reader) admitFiller(value string) bool {
@@ -95,8 +100,11 @@ func (r *reader) isWithdrawal(payload uint32) bool {
 func (r *reader) listsOnlyPlaceholders() bool {
 	list := valueAt(r.doc, r.outer[len(r.outer)-1].node)
 	for _, item := range list.All {
+		if item.Kind != Object {
+			return false
+		}
 		value := item.Member("value")
-		if item.Kind != Object || value.Kind == Text && !IsPlaceholder(string(value.Bytes())) {
+		if value.Kind == Text && !IdentifiesNobody(string(item.Member("type").Bytes()), string(value.Bytes())) {
 			return false
 		}
 	}

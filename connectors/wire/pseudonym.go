@@ -135,10 +135,13 @@ func (p *Pseudonymiser) Fingerprint() string { return p.fingerprint }
 // word or the value identifies nobody.
 func (p *Pseudonymiser) Pseudonym(typ, value string) (string, bool) {
 	t, ok := appendType(nil, []byte(typ))
-	if !ok {
+	if !ok || isStandIn(string(t), value) {
 		return "", false
 	}
 	b, ok := p.appendPseudonym(nil, string(t), respellContact(string(t), value, p.region))
+	if revised := reviseIdentifier(string(t), value, p.region); ok && revised != "" {
+		b = p.appendHash(nil, string(t), revised)
+	}
 	return string(b), ok
 }
 

@@ -32,6 +32,7 @@ type reader struct {
 	hint    string // and its likely cause
 
 	accountPrefix string // see [connectors.RawRecord]
+	keepsFormer   bool   // its KeepsFormerPseudonyms
 
 	respelled    []respelling // of all lists of the event
 	unknownWords []string     // see noteUnknownWord

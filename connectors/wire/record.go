@@ -54,6 +54,9 @@ func (r Record) KeepsKeys() bool { return r.tx.decoder.keepsKeys() }
 // KnowsType reports whether the decoder has an event type of that name.
 func (r Record) KnowsType(name []byte) bool { return r.tx.kindOf(name) != nil }
 
+// CanLink reports whether the topology takes identity links.
+func (r Record) CanLink() bool { return r.tx.decoder.canLink() }
+
 // FindDryRun returns the document's outermost field that asks for a dry run, or "".
 func (r Record) FindDryRun() string { return findDryRun(&r.tx.doc, 0) }
 

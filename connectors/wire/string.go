@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/internal/lib/eventtag"
 	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/tenant"
 	"anabranch.dev/state"
 )
 
@@ -25,6 +26,12 @@ func (r *reader) String(name string, p *string) {
 		case "value":
 			r.deferString(p, who.typeTo, who.valueTo)
 			return
+		case "brand":
+			if r.accountPrefix != "" {
+				r.findField(name) // whatever the sender wrote is known, and replaced
+				*p = r.findSenderBrand()
+				return
+			}
 		}
 	}
 	switch f := r.findRules(name); f.Class {
@@ -185,7 +192,8 @@ func (r *reader) readToken(name, typ string, p *string) {
 		r.failField(CodeIdentifierMangled, name)
 	}
 	from := len(r.buffer)
-	if r.buffer, ok = r.privacy.appendPseudonym(r.buffer, typ, string(b)); ok {
+	ok = r.appendToken(typ, string(b))
+	if ok {
 		r.deferString(p, from, len(r.buffer))
 	}
 }
@@ -234,18 +242,21 @@ func (r *reader) addIdentifier(i uint32, typ, value []byte, given bool) {
 	if own := r.buffer[who.typeFrom:]; isMisspeltType(own) {
 		r.noteUnknownWord("type", own)
 	}
+	respelled := len(r.respelled)
 	if given {
 		ok = r.appendIdentifier(string(r.buffer[who.typeFrom:who.typeTo]), string(value))
 	}
 	// Whether it is blocked, such as "null", shows only without the prefix.
 	if ok && r.accountPrefix != "" && string(r.buffer[who.typeFrom:who.typeTo]) == typeAccount {
-		r.buffer = r.buffer[:who.typeTo]
+		r.buffer, r.respelled = r.buffer[:who.typeTo], r.respelled[:respelled]
 		ok = r.appendIdentifier(typeAccount, r.prefixAccount(typeAccount, string(value)))
 	}
 	if !given || !ok {
 		r.buffer = r.buffer[:who.typeFrom]
-		if flag, _ := r.doc.FindMember(i, "authenticated"); flag != document.None {
-			r.doc.Nodes[flag].Read = true // it is known, though the visitor will not ask
+		for _, name := range [...]string{"authenticated", "brand"} {
+			if member, _ := r.doc.FindMember(i, name); member != document.None {
+				r.doc.Nodes[member].Read = true // it is known, though the visitor will not ask
+			}
 		}
 		return
 	}
@@ -253,7 +264,15 @@ func (r *reader) addIdentifier(i uint32, typ, value []byte, given bool) {
 	r.people = append(r.people, who)
 }
 
-const typeAccount = "account"
+const (
+	typeAccount = "account"
+	typeSession = "session"
+)
+
+// findSenderBrand returns the brand of the token that has sent the record, or "".
+func (r *reader) findSenderBrand() string {
+	return strings.TrimSuffix(r.accountPrefix, tenant.Separator)
+}
 
 // prefixAccount returns the value that an identifier has outside its sender.
 func (r *reader) prefixAccount(typ, typed string) string {
@@ -266,14 +285,24 @@ func (r *reader) prefixAccount(typ, typed string) string {
 // appendIdentifier appends a pseudonym to the buffer, unless the value is blocked, and notes if its
 // spelling used to have another.
 func (r *reader) appendIdentifier(typ, typed string) (ok bool) {
+	if isStandIn(typ, typed) && r.revisesIdentifiers() && !r.admitFiller(typed) {
+		return false
+	}
+	if revised := reviseIdentifier(typ, typed, r.privacy.region); revised != "" && r.revisesIdentifiers() {
+		return r.appendRevised(typ, typed, revised)
+	}
 	value, from := respellContact(typ, typed, r.privacy.region), len(r.buffer)
 	if value != typed && !r.decoder.canLink() {
 		value = typed
 	}
 	if r.buffer, ok = r.privacy.appendPseudonym(r.buffer, typ, value); ok && value != typed {
 		if former, known := r.privacy.appendPseudonym(nil, typ, typed); known && !bytes.Equal(former, r.buffer[from:]) {
-			r.respelled = append(r.respelled, respelling{strings.Clone(typ), string(former), string(r.buffer[from:])})
+			r.respelled = append(r.respelled,
+				respelling{typ: strings.Clone(typ), former: string(former), current: string(r.buffer[from:])})
 		}
+	}
+	if ok {
+		r.guessCapitals(typ, value, r.buffer[from:])
 	}
 	if !ok && isFiller(strings.TrimSpace(value)) && r.admitFiller(value) {
 		r.buffer = r.privacy.appendHash(r.buffer, typ, normaliseIdentifier(typ, value, r.privacy.region))

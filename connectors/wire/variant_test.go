@@ -122,3 +122,18 @@ func TestErasureOfManyIdentifiers(t *testing.T) {
 		}
 	}
 }
+
+func TestEachPartOfAnErasureNamesTheAccount(t *testing.T) {
+	var named []string
+	for i := range MaxIdentifiers - 1 {
+		named = append(named, "phone", fmt.Sprint(13800138000+i))
+	}
+	d := newDecoder(t)
+	account := hashOf(d, "account", "ann")
+	parts := decodeNamed(t, d, erasure, append(named, "account", "ann")...)
+	for _, e := range parts {
+		if !slices.Contains(listNamed(e), account) || len(parts) < 2 {
+			t.Fatalf("one of %d parts names %v; want several parts, each with %s", len(parts), listNamed(e), account)
+		}
+	}
+}

@@ -74,6 +74,7 @@ var eventBodies = map[string][]string{
 	"import-rows":       {contractImport},
 	"check-import":      {contractImport},
 	"place-reservation": {contractReservation},
+	"preview-erasure":   {`{"identifiers":[{"type":"loyalty","value":"1"}]}`},
 	"check-coupon":      {`{"code":"%code","location":"riverside","order":"F-%d"}`},
 	"redeem-coupon": {
 		`{"id":"r-%d","code":"%code","location":"riverside","customer":[{"type":"loyalty","value":"1"}]}`,

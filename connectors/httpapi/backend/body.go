@@ -37,6 +37,7 @@ type BodyHeaders struct {
 	encoding      string
 	binary        bool                // CloudEvents' binary mode
 	accountPrefix string              // of a tenant
+	keepsFormer   bool                // see WithFormerPseudonyms
 	unknown       *route.UnknownNames // of the request; nil for a body that the API has written itself
 }
 
@@ -46,6 +47,12 @@ func (h *BodyHeaders) List() []connectors.Header { return h.list }
 // WithTime returns the headers with a time for an event that names none.
 func (h BodyHeaders) WithTime(t state.Time) BodyHeaders {
 	h.list = append(slices.Clip(h.list), connectors.Header{Key: "Ce-Time", Value: []byte(t.String())})
+	return h
+}
+
+// WithFormerPseudonyms returns the headers for decoding a body with the pseudonyms of release 0.4.0.
+func (h BodyHeaders) WithFormerPseudonyms() BodyHeaders {
+	h.keepsFormer = true
 	return h
 }
 

@@ -43,6 +43,7 @@ func (i *Intake) DecodeEvents(body []byte, sent BodyHeaders, defaults EnvelopeDe
 	// The decoder takes envelope defaults from CloudEvents headers; of two, the later counts.
 	now := time.Now()
 	record := connectors.RawRecord{Value: body, Pushed: true, AccountPrefix: sent.accountPrefix, Time: state.TimeOf(now), Headers: []connectors.Header{{Key: "ce_source", Value: []byte(APISource)}}}
+	record.KeepsFormerPseudonyms = sent.keepsFormer
 	if !sent.binary { // there it would override the body's
 		record.Headers = append(record.Headers, connectors.Header{Key: "ce_time", Value: now.UTC().AppendFormat(nil, time.RFC3339Nano)})
 	}
@@ -85,6 +86,9 @@ func (i *Intake) DecodeEvents(body []byte, sent BodyHeaders, defaults EnvelopeDe
 	}
 	return members, nil
 }
+
+// IsDerived reports whether a variant is the decoder's link between two pseudonyms of an identifier in an event.
+func (i *Intake) IsDerived(variant, of *operators.Event) bool { return i.policy.IsDerived(variant, of) }
 
 // EnvelopeDefaults fill in what a body may leave out.
 type EnvelopeDefaults struct{ ID, Type string }

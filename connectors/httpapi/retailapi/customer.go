@@ -38,6 +38,7 @@ func addCustomerRoutes(r *route.Router, parts backend.Parts) {
 		ID: "get-customer", Summary: "Get a customer by any identifier: identity, customer value, " +
 			"activity and next best actions",
 		Response: r.Schemas.RegisterSchema("Customer", contract.OutputSchema(&Customer{}))}, a.getCustomer)
+	a.addErasurePreview(r)
 	clusterapi.AddErasureRoutes(r, parts.Cluster)
 }
 

@@ -49,10 +49,12 @@ var customerEntries = []accessEntry{
 	fixedEntry(eventAccess{}, &event.SocialFollowed{}, &event.SocialShared{}, &event.BeaconPing{}, &event.Beacon{},
 		&event.Survey{}),
 
-	// All brands share the links, so the event has no name to qualify.
 	entryFor(func(e *event.IdentityLinked) eventAccess {
 		return eventAccess{
-			brand: func(sending) error { return nil },
+			brand: func(s sending) error {
+				s.sender.AdoptLink(e)
+				return nil
+			},
 			links: linkFields{name: "identifiers", identifiers: &e.Identifiers},
 		}
 	}),

@@ -124,13 +124,16 @@ func TestCustomer(t *testing.T) {
 	}
 }
 
-// An erasure comes in as any event, with pseudonyms.
+// An erasure comes in as any event, with pseudonyms, even if its identifiers can't be checked.
 func TestErasureIsAnEvent(t *testing.T) {
 	f := &fake{OnSubmit: func(operators.Event, bool) (connectors.Reply, error) {
 		return connectors.Reply{Outcome: "applied", Index: 9}, nil
 	}}
+	f.OnAsk = func(_, _, _ string, _ state.Visitable, _ connectors.Consistency) (state.Visitable, uint64, error) {
+		return nil, 0, connectors.ErrUnavailable
+	}
 	w := call(t, newHandler(t, f, nil), "POST", "/v1/events", `{"id":"e-1","type":"subject.erased","identifiers":[{"type":"phone","value":"13800138000"}]}`)
-	if w.Code != http.StatusOK || len(f.Submitted) != 1 {
+	if w.Code != http.StatusOK || len(f.Submitted) != 1 || !strings.Contains(w.Body.String(), "be checked now") {
 		t.Fatalf("answer = %d: %s", w.Code, w.Body)
 	}
 	if e := f.Submitted[0].Payload.Value.(*event.SubjectErased); len(e.Identifiers) != 1 || len(e.Identifiers[0].Value) != 32 {

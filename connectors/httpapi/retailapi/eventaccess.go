@@ -21,9 +21,17 @@ import (
 // of an identifier in another event.
 func (p *accessPolicy) IsDerived(e, of *operators.Event) bool {
 	link, ok := e.Payload.Value.(*event.IdentityLinked)
-	return ok && link.Rule == identity.RuleRespelled && !link.Authenticated && len(link.Identifiers) == 2 &&
-		link.Identifiers[0].Type == link.Identifiers[1].Type && !link.Identifiers[0].Authenticated && !link.Identifiers[1].Authenticated &&
-		wire.IsVariantOf(e, of, link.Identifiers[0])
+	sent, isLink := of.Payload.Value.(*event.IdentityLinked)
+	isProved := isLink && sent.Authenticated
+	if !ok || link.Rule != identity.RuleRespelled || link.Authenticated != isProved || len(link.Identifiers) != 2 {
+		return false
+	}
+	former, current := link.Identifiers[0], link.Identifiers[1]
+	if former.Type == event.TypeBareNumber {
+		return wire.IsVariantOf(e, of, current)
+	}
+	return former.Type == current.Type && !former.Authenticated && !current.Authenticated &&
+		wire.IsVariantOf(e, of, former)
 }
 
 // eventCheck checks the events of one body, for a caller that is limited to locations or brands.

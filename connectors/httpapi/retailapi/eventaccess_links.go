@@ -3,14 +3,9 @@ package retailapi
 import (
 	"cmp"
 	"context"
-	"errors"
-	"net/http"
 	"slices"
 
-	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/httpapi/backend"
-	"anabranch.dev/connectors/httpapi/problem"
-	"anabranch.dev/operators"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -27,7 +22,7 @@ type linkCheck struct {
 type linkFields struct {
 	name         string // of identifiers, in the response's list of dropped fields
 	identifiers  *[]event.Identifier
-	paymentToken *string // may be nil
+	paymentToken *string // nil unless the event is a purchase
 }
 
 func customerLinks(customer *[]event.Identifier) linkFields { return buyerLinks(customer, nil) }
@@ -43,8 +38,8 @@ type holder struct {
 	isKnown bool // before this body, they had an identifier that names a person
 }
 
-// dropOtherCustomers leaves an event with the identifiers of at most one known customer. The strongest identifier always
-// stays, so the event counts for the same person, and a retry is still recognised.
+// dropOtherCustomers leaves an event with the identifiers of at most one known customer. A purchase keeps its buyer.
+// Any other event keeps its strongest identifier, at whose key a retry is recognised.
 func (k *linkCheck) dropOtherCustomers(ctx context.Context, fields linkFields) (dropped []string, err error) {
 	if fields.identifiers == nil {
 		return nil, nil
@@ -54,8 +49,14 @@ func (k *linkCheck) dropOtherCustomers(ctx context.Context, fields linkFields) (
 	if len(all) < 2 || !identity.CanStore(all) { // it links nothing
 		return nil, nil
 	}
+	all = identity.StrongestFirst(all)
+	if fields.paymentToken != nil && k.homes.stages.HasLevel(feature.Subjects) {
+		if all, err = k.putBuyerFirst(ctx, all); err != nil {
+			return nil, err
+		}
+	}
 	first := &holder{}
-	for _, id := range identity.StrongestFirst(all) {
+	for _, id := range all {
 		other, err := k.findHolder(ctx, event.IdentifierKey(id))
 		if err != nil {
 			return nil, err
@@ -74,6 +75,30 @@ func (k *linkCheck) dropOtherCustomers(ctx context.Context, fields linkFields) (
 		}
 	}
 	return dropped, nil
+}
+
+// putBuyerFirst moves a purchase's subject to the front if the purchase names several known customers.
+// Otherwise a family's phone number would displace the buyer's own email address.
+func (k *linkCheck) putBuyerFirst(ctx context.Context, ids []event.Identifier) ([]event.Identifier, error) {
+	known := map[*holder]bool{}
+	for _, id := range ids {
+		h, err := k.findHolder(ctx, event.IdentifierKey(id))
+		if err != nil {
+			return nil, err
+		}
+		if h.isKnown {
+			known[h] = true
+		}
+	}
+	if len(known) < 2 {
+		return ids, nil
+	}
+	buyer, err := k.homes.findSubject(ctx, ids)
+	if buyer == "" {
+		return ids, err
+	}
+	at := slices.IndexFunc(ids, func(id event.Identifier) bool { return event.IdentifierKey(id) == buyer })
+	return slices.Concat(ids[at:at+1], ids[:at], ids[at+1:]), nil
 }
 
 // joinHolders returns the holder that has the identifiers of both.
@@ -109,27 +134,13 @@ func (k *linkCheck) findHolder(ctx context.Context, key string) (*holder, error)
 
 // listMembers returns the keys of all identifiers of a customer, or none if the key is nobody's.
 func (k *linkCheck) listMembers(ctx context.Context, key string) ([]string, error) {
-	place, err := backend.QueryIfKnown[identity.Status](ctx, k.homes.stages, "identifier", "place", key, &operators.NoQuestion{})
-	if err != nil || place == nil || place.Excluded != "" || place.Home == "" {
+	place, err := k.homes.readPlace(ctx, key)
+	if err != nil {
 		return nil, err
 	}
-	for home := place.Home; ctx.Err() == nil; {
-		members, _, err := backend.Query[customer.Members](ctx, k.homes.stages, "customer", "members", home, &customer.Question{Identifier: key}, connectors.Linearizable)
-		if err == nil {
-			return members.Keys, nil
-		}
-		if !errors.Is(err, connectors.ErrNotFound) {
-			return nil, err
-		}
-		// The customer is moving. Following them reads their whole profile, which is why it comes second.
-		moved, err := k.homes.findByKey(ctx, key, profileOnly, connectors.Linearizable)
-		if p, ok := errors.AsType[*problem.Problem](err); ok && p.Status == http.StatusNotFound {
-			return nil, nil
-		}
-		if err != nil {
-			return nil, err
-		}
-		home = moved.home
+	members, err := queryMember[customer.Members](ctx, k.homes, "members", &customer.Question{Identifier: key}, place)
+	if members == nil {
+		return nil, err
 	}
-	return nil, ctx.Err()
+	return members.Keys, nil
 }

@@ -56,6 +56,7 @@ func newDomain() *httpapi.Domain {
 	return &httpapi.Domain{
 		Declares:  isShipped,
 		NewPolicy: newAccessPolicy,
+		Forecast:  forecastEvent,
 		Codes: map[int][]string{
 			http.StatusBadRequest:          {codeKeyMissing},
 			http.StatusNotFound:            {codeShared, codeStaff, codeErased},

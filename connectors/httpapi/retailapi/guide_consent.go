@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
@@ -42,7 +43,7 @@ func (a *guideAPI) recordConsent(ctx context.Context, in *consentInput) (*route.
 	if err != nil {
 		return nil, err
 	}
-	anchor, err := a.findStrongestIdentifier(ctx, served)
+	anchor, err := a.chooseIdentifier(ctx, served, in.Body.Granted)
 	if err != nil {
 		return nil, err
 	}
@@ -64,12 +65,30 @@ func (a *guideAPI) recordConsent(ctx context.Context, in *consentInput) (*route.
 	return &route.Response[GuideConsentOutcome]{Index: reply.Index, Body: GuideConsentOutcome{Outcome: reply.Outcome}}, nil
 }
 
-// findStrongestIdentifier returns the identifier that keeps a consent with the person if the customer is ever split.
-func (a *guideAPI) findStrongestIdentifier(ctx context.Context, served *servedCustomer) (event.Identifier, error) {
-	members, _, err := backend.Query[customer.Members](ctx, a.Stages, "customer", "members", served.home, &customer.Question{Identifier: served.key}, connectors.Linearizable)
-	if err != nil || len(members.Keys) == 0 { // the cause would name a pseudonym
-		return event.Identifier{}, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable,
-			"the consent was not recorded, because the customer can't be read now; retry the request")
+// chooseIdentifier returns the identifier that keeps a consent with the person if the customer is ever split. It avoids
+// an identifier that another customer uses too: there a grant is ignored, and a withdrawal applies to both.
+func (a *guideAPI) chooseIdentifier(
+	ctx context.Context, served *servedCustomer, grants bool,
+) (event.Identifier, error) {
+	unreadable := problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable, // a cause would name a pseudonym
+		"the consent was not recorded, because the customer can't be read now; retry the request")
+	members, _, err := backend.Query[customer.Members](ctx, a.Stages, "customer", "members", served.home,
+		&customer.Question{Identifier: served.key}, connectors.Linearizable)
+	if err != nil || len(members.Keys) == 0 {
+		return event.Identifier{}, unreadable
 	}
-	return identity.StrongestFirst(route.MapBodies(members.Keys, event.IdentifierOf))[0], nil
+	ids := route.MapBodies(members.Keys, event.IdentifierOf)
+	if !a.Stages.HasLevel(feature.Subjects) {
+		return *identity.Anchor(ids), nil
+	}
+	switch key, err := a.people.homes.findSubject(ctx, ids); {
+	case err != nil:
+		return event.Identifier{}, unreadable
+	case key != "":
+		return event.IdentifierOf(key), nil
+	case grants:
+		return event.Identifier{}, problem.New(http.StatusConflict, problem.CodeRefused,
+			"the consent was not recorded, because other customers use this customer's identifiers too")
+	}
+	return *identity.Anchor(ids), nil
 }

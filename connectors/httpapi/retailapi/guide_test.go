@@ -212,3 +212,18 @@ func TestGuideWorksOffOrders(t *testing.T) {
 	s.ask(bob, "GET guide/credit", "", "!ann")
 	s.ask(nameless, "GET guide/credit", "", "no staff id")
 }
+
+func TestGuideRecordsNoGrantUnderAFamilyPhone(t *testing.T) {
+	s := openGuidedShop(t)
+	h := household{s.Shop}
+	h.logIn(bobsEmail, familyPhone)
+	const partnersEmail = `{"type":"email","value":"partner@mail.de"}`
+	h.logIn(partnersEmail, familyPhone)
+	s.SendEvent("identity.split", "'identifiers':[%s,%s]", partnersEmail, bobsEmail)
+	s.Await("a contested phone", func() bool { return h.preview(familyPhone).Refused })
+	s.SendEvent("code.scanned", "'code':'door','location':'B','channel':'own_store','customer':[%s]", bobsEmail)
+	s.await(ann, openCard, bobsEmail, "'in_store':'B'")
+	id := s.ask(ann, openCard, bobsEmail, "'allows_advice':false").findText("customer")
+	s.ask(ann, "POST guide/consents", "{'customer':'"+id+"','purpose':'marketing','granted':true}", isApplied)
+	s.await(ann, openCard, bobsEmail, "'allows_advice':true")
+}

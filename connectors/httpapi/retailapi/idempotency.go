@@ -22,7 +22,7 @@ import (
 // claimKey records an Idempotency-Key in the cluster, and refuses one that was used with other
 // content on any node. A topology without this input detects repeats only by the key as event
 // id.
-func (a *orderAPI) claimKey(ctx context.Context, c *event.RequestMade) error {
+func (a *orderAPI) claimKey(ctx context.Context, in *orderBody, c *event.RequestMade) error {
 	if a.Plan.Input(typeRequest) == nil {
 		return nil
 	}
@@ -32,10 +32,24 @@ func (a *orderAPI) claimKey(ctx context.Context, c *event.RequestMade) error {
 		return problem.OfCommand("record the Idempotency-Key", err)
 	case reply.Decision == "":
 		return problem.OfReply(reply)
-	case reply.Decision != c.Content:
+	case reply.Decision == c.Content:
+		return nil
+	}
+	// The first request may have come before an upgrade that changed the buyer's pseudonyms.
+	_, placed, err := decodeCommand[event.OrderPlaced](a.Intake, in.RawBody, in.headers.WithFormerPseudonyms(),
+		"order.placed")
+	if err != nil {
+		return err
+	}
+	former, err := claimOf(qualifyKey(ctx, in.Key), placed)
+	if err != nil {
+		return problem.Of("order", err)
+	}
+	if reply.Decision != former.Content {
 		return problem.New(http.StatusUnprocessableEntity, codeKeyReused,
 			"this Idempotency-Key was already used with a different body; use a new key for a new order")
 	}
+	*c = *former // so that it can be released
 	return nil
 }
 
@@ -53,8 +67,10 @@ func qualifyKey(ctx context.Context, key string) string {
 // arrival time. It holds only hashes, because a key may contain anything; the payload's
 // identifiers are already pseudonyms. It is written at the lowest feature level that holds all of
 // it, so that a retry after an upgrade has the same hash.
-func claimOf(key string, e *operators.Event) (*event.RequestMade, error) {
-	payload := &atLevel{value: e.Payload.Value, level: core.FirstLevel}
+func claimOf(key string, placed *event.OrderPlaced) (*event.RequestMade, error) {
+	unbranded := *placed
+	unbranded.Customer = event.DropBrands(placed.Customer)
+	payload := &atLevel{value: &unbranded, level: core.FirstLevel}
 	for check := new(state.LevelCheck); check.FindLostField(payload.value, payload.level) != ""; {
 		payload.level++
 	}

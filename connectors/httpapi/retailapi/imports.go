@@ -113,7 +113,7 @@ const maxSurplusEvents = 10_000
 func (a *importAPI) decodeRows(sent []importbody.ImportRow) ([]*pastRow, error) {
 	rows, surplus := make([]*pastRow, len(sent)), 0
 	for i := range rows {
-		rows[i] = a.decodeRow(&sent[i])
+		rows[i] = a.decodeRow(&sent[i], false)
 		for k := 1; k < len(rows[i].events); k++ {
 			if !connectors.IsVariant(&rows[i].events[k]) {
 				surplus++
@@ -195,6 +195,9 @@ func (r *pastRow) awaitTurn() bool {
 func (a *importAPI) submitRow(ctx context.Context, row *pastRow) error {
 	for i, e := range row.events {
 		reply, err := a.Cluster.Submit(ctx, e, false)
+		if former := a.findFormerEvent(row, reply.Code); err == nil && former != nil {
+			reply, err = a.Cluster.Submit(ctx, *former, false)
+		}
 		if err != nil {
 			return err
 		}

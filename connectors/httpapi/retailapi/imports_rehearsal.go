@@ -115,6 +115,7 @@ func (a *importAPI) rehearseKey(ctx context.Context, k *rehearsedKey, facts batc
 	if len(facts) > 0 {
 		k.addFacts(facts, listLikelyFacts(k.question.Rows))
 	}
+	hasTriedFormer := false
 	for k.answer == nil {
 		answer, index, err := backend.Query[rehearsal.Answer](ctx, a.Stages, k.stage, rehearsal.Query, k.key, &k.question, connectors.Linearizable)
 		if err != nil {
@@ -124,10 +125,24 @@ func (a *importAPI) rehearseKey(ctx context.Context, k *rehearsedKey, facts batc
 			return
 		}
 		added := k.addFacts(facts, answer.Read)
+		if added == 0 && !hasTriedFormer {
+			added, hasTriedFormer = a.useFormerEvents(k, answer), true
+		}
 		if added == 0 {
 			k.takeAnswer(answer, index)
 		}
 	}
+}
+
+// useFormerEvents puts [importAPI.findFormerEvent] into the question for each row that has one, and counts them.
+func (a *importAPI) useFormerEvents(k *rehearsedKey, answer *rehearsal.Answer) (count int) {
+	for i, row := range k.rows {
+		if former := a.findFormerEvent(row, answer.Outcomes[i].Code); former != nil {
+			k.question.Rows[i].Event, _ = rehearsal.NewPayload(former.Payload.Value) // it has the row's type
+			count++
+		}
+	}
+	return count
 }
 
 // addFacts adds to the question those of the named facts that the batch has, and returns their number.

@@ -20,12 +20,14 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/state"
 )
 
 // pastRow is a row of an import on its way to the log.
 type pastRow struct {
 	importbody.ImportOutcome
+	sent     *importbody.ImportRow
 	events   []operators.Event // the row's, and its variants
 	subjects []string          // see [importAPI.submitRows]
 	reserved []reservedLine
@@ -57,9 +59,22 @@ func (r *pastRow) refuse(code, detail string) *pastRow {
 // importHeaders give no time, or a repeat would have another.
 var importHeaders = []connectors.Header{{Key: "ce_source", Value: []byte(backend.APISource)}, {Key: "ce_id", Value: []byte("row")}}
 
-func (a *importAPI) decodeRow(in *importbody.ImportRow) *pastRow {
-	row := &pastRow{ImportOutcome: importbody.ImportOutcome{Outcome: importbody.ImportValid}}
-	record := connectors.RawRecord{Value: in.Event, Headers: importHeaders}
+// findFormerEvent returns a conflicting row's event with the pseudonyms of release 0.4.0, if they are others. The
+// row may be a repeat of one that was imported with those.
+func (a *importAPI) findFormerEvent(row *pastRow, code string) *operators.Event {
+	if code != importmark.CodeImportConflict {
+		return nil
+	}
+	former := a.decodeRow(row.sent, true)
+	if former.Outcome == importbody.ImportRefused || former.events[0].ID == row.events[0].ID {
+		return nil
+	}
+	return &former.events[0]
+}
+
+func (a *importAPI) decodeRow(in *importbody.ImportRow, keepsFormerPseudonyms bool) *pastRow {
+	row := &pastRow{sent: in, ImportOutcome: importbody.ImportOutcome{Outcome: importbody.ImportValid}}
+	record := connectors.RawRecord{Value: in.Event, Headers: importHeaders, KeepsFormerPseudonyms: keepsFormerPseudonyms}
 	record.OnUnknown = func(field string) { row.Unknown = wire.AddUnknownName(row.Unknown, field) }
 	if len(in.Event) > 0 {
 		a.Decoder.Decode("", &record, func(e operators.Event) { row.events = append(row.events, e) })

@@ -71,7 +71,7 @@ func (a *orderAPI) placeOrder(ctx context.Context, in *orderBody) (*route.RawRes
 			"the body's type is "+e.Type+"; this endpoint accepts only order.placed, so send other events to /v1/events")
 	}
 	// The key is bound to the order as it was sent, since the check may drop other values from a retry.
-	c, err := claimOf(qualifyKey(ctx, in.Key), &e)
+	c, err := claimOf(qualifyKey(ctx, in.Key), placed)
 	if err != nil {
 		return nil, problem.Of("order", err)
 	}
@@ -80,7 +80,7 @@ func (a *orderAPI) placeOrder(ctx context.Context, in *orderBody) (*route.RawRes
 		return nil, err
 	}
 	e, variants = events[0], events[1:]
-	if err := a.claimKey(ctx, c); err != nil {
+	if err := a.claimKey(ctx, in, c); err != nil {
 		return nil, err
 	}
 	for _, link := range variants { // one that fails is a dead letter, and no reason to refuse the order

@@ -69,11 +69,18 @@ func (a *orderAPI) isRetry(ctx context.Context, in *orderBody, placed *event.Ord
 		return same, err
 	}
 	// An event's time chooses the version of the pseudonym key, and the key may have been rotated since the order.
-	_, placedThen, err := decodeCommand[event.OrderPlaced](a.Intake, in.RawBody, in.headers.WithTime(known.Placed), "order.placed")
-	if err != nil {
-		return false, err
+	// The cluster may have been upgraded too.
+	then := in.headers.WithTime(known.Placed)
+	for _, headers := range []backend.BodyHeaders{then, then.WithFormerPseudonyms()} {
+		_, placedThen, err := decodeCommand[event.OrderPlaced](a.Intake, in.RawBody, headers, "order.placed")
+		if err != nil {
+			return false, err
+		}
+		if same, err := a.hasSameBuyer(ctx, placedThen, known); same || err != nil {
+			return same, err
+		}
 	}
-	return a.hasSameBuyer(ctx, placedThen, known)
+	return false, nil
 }
 
 func (a *orderAPI) hasSameBuyer(ctx context.Context, placed *event.OrderPlaced, known *orderrow.State) (bool, error) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -28,6 +29,8 @@ type liveShop struct {
 	api      http.Handler
 	level    int
 	requests int
+
+	rigLock sync.Mutex // one request may ask several questions at once
 }
 
 // newLiveShop starts a shop whose clock is some time behind the API's.
@@ -50,6 +53,8 @@ func (s *liveShop) check(err error) {
 }
 
 func (s *liveShop) Submit(_ context.Context, e operators.Event, _ bool) (connectors.Reply, error) {
+	s.rigLock.Lock()
+	defer s.rigLock.Unlock()
 	effects, err := s.rig.Tell(e.Type, e.Payload.Value, operatortest.Envelope{Source: e.Source, ID: e.ID})
 	s.check(err)
 	reply := connectors.Reply{Outcome: core.OutcomeApplied}
@@ -62,6 +67,8 @@ func (s *liveShop) Submit(_ context.Context, e operators.Event, _ bool) (connect
 }
 
 func (s *liveShop) Ask(_ context.Context, stage, query, key string, q state.Visitable, _ connectors.Consistency) (state.Visitable, uint64, error) {
+	s.rigLock.Lock()
+	defer s.rigLock.Unlock()
 	answer, err := s.rig.Query(stage, query, key, q)
 	if answer == nil && err == nil {
 		err = connectors.ErrNotFound

@@ -12,8 +12,10 @@ import (
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
 )
 
 // person is the customer behind an identifier. A lookup pseudonymises the raw identifier, asks
@@ -61,12 +63,16 @@ func (f *personFinder) findPerson(ctx context.Context, typ, value string, d deta
 	}
 	// What an earlier release has stored under a placeholder is shown with its links, so that it can be split or erased.
 	// But a till that sends one must not get offers for those people.
-	if !d.links && wire.IsPlaceholder(value) {
+	if !d.links && wire.IdentifiesNobody(typ, value) {
 		return nil, refuseNobody()
 	}
 	keys, err := f.identifierKeys(ctx, typ, value)
 	if err != nil {
 		return nil, err
+	}
+	keys, err = f.resolveBareNumbers(ctx, keys, consistency)
+	if err != nil {
+		return nil, problem.Of("identifier", err)
 	}
 	var reason *problem.Problem
 	for _, key := range keys {
@@ -80,6 +86,36 @@ func (f *personFinder) findPerson(ctx context.Context, typ, value string, d deta
 		}
 	}
 	return nil, reason
+}
+
+// resolveBareNumbers returns the keys to look up. A phone number counts without its extension only if the extension
+// is unknown, and the number has a customer or an erasure that holds for its extensions.
+func (f *personFinder) resolveBareNumbers(
+	ctx context.Context, keys []string, consistency connectors.Consistency,
+) ([]string, error) {
+	own, bare := identity.SplitBareNumbers(keys)
+	if len(bare) == 0 {
+		return own, nil
+	}
+	var usable []string
+	for i, key := range slices.Concat(own, bare) {
+		place, _, err := backend.Query[identity.Status](ctx, f.homes.stages, "identifier", "place", key,
+			&operators.NoQuestion{}, consistency)
+		switch {
+		case errors.Is(err, connectors.ErrNotFound):
+		case err != nil:
+			return nil, err
+		case place.Home == "" && place.Excluded == "":
+		case i < len(own):
+			return own, nil
+		case place.HoldsExtensions() || place.ErasesExtensions():
+			usable = append(usable, key)
+		}
+	}
+	if len(usable) == 0 {
+		return own, nil
+	}
+	return usable, nil
 }
 
 // identifierKeys returns a raw identifier's keys by decoding it as an erasure. The decoder's error

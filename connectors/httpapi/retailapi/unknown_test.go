@@ -68,7 +68,9 @@ func TestNoRouteWritesInADryRun(t *testing.T) {
 		}
 	}
 	const code = "dry_run_unsupported"
-	onlyRead := []string{"/v1/actions", "/v1/quotes", "/v1/coupon-checks", "/v1/orders/{order}/previews", "/v1/guide/cards", "/v1/policy-checks", "/v1/condition-checks"}
+	onlyRead := []string{"/v1/actions", "/v1/quotes", "/v1/coupon-checks", "/v1/orders/{order}/previews",
+		"/v1/guide/cards", "/v1/policy-checks", "/v1/condition-checks",
+		"/v1/erasure-previews"}
 	for path, item := range doc.Paths {
 		if item.Post == nil || slices.Contains(onlyRead, path) {
 			continue

@@ -17,6 +17,8 @@ type analyticsCall struct {
 	sentName   string // the sender's name of the event
 	unreadable string // a member that should hold JSON and doesn't
 
+	linksUser bool // its identifiers are linked even if the event is of no use
+
 	id, source, time             string
 	times                        callTimes // from which time is found
 	identifiers                  []rawIdentifier
@@ -41,6 +43,9 @@ const (
 	maxSubjects = 100
 	linkType    = "identity.linked"
 
+	// The rule by which the identifiers of a click are linked too.
+	ruleTogether = "together"
+
 	// Browsers lose and repeat events, and anybody can forge them: they must not move stock.
 	whyNoOrders = "orders, cancellations and returns are accepted only from the system of record"
 )
@@ -64,7 +69,7 @@ func decodeCall(r wire.Record, call *analyticsCall) operators.Event {
 	case call.sentName == "":
 		return rejectCall(r, call, wire.CodeMissingField, "event")
 	case call.eventType == "":
-		return ignoreCall(r, call, cmp.Or(call.why, "Anabranch does not use this analytics event"))
+		return decodeUnusedCall(r, call)
 	case len(call.subjects) > maxSubjects, r.ReservedEvents()+len(call.subjects)-1 > wire.MaxItems:
 		return rejectCall(r, call, wire.CodeTooManyItems, "products")
 	case len(call.subjects) == 0:
@@ -86,6 +91,19 @@ func decodeCall(r wire.Record, call *analyticsCall) operators.Event {
 	}
 	r.AddSiblings(siblings)
 	return decodeTranslation(r, call, bodies[0]) // last, because only the last gets variants
+}
+
+// decodeUnusedCall returns the link that a call implies. Without a valid one, the call is only counted.
+func decodeUnusedCall(r wire.Record, call *analyticsCall) operators.Event {
+	if call.linksUser && r.CanLink() {
+		link := *call
+		link.analyticsEvent = analyticsEvent{name: ruleTogether, eventType: linkType}
+		e, code := r.DecodeTranslation(link.translateSubject(0))
+		if code == "" && e.Reject == nil {
+			return e
+		}
+	}
+	return ignoreCall(r, call, cmp.Or(call.why, "Anabranch does not use this analytics event"))
 }
 
 func decodeTranslation(r wire.Record, call *analyticsCall, body []byte) operators.Event {

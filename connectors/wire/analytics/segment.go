@@ -91,7 +91,7 @@ func readSegment(root document.Loose) *analyticsCall {
 		id:             root.FindText("messageId"),
 		source:         cmp.Or(root.FindText("source"), "segment"),
 		times:          segmentTimes(root),
-		identifiers:    segmentIdentifiers(root, properties, context),
+		identifiers:    segmentIdentifiers(root, context),
 		session:        properties.FindText("session_id"), // not context.sessionId: that is a time, which strangers share
 		url:            cmp.Or(properties.FindText("url"), context.FindMember("page").FindText("url")),
 		query:          properties.FindText("query"),
@@ -153,7 +153,8 @@ func segmentTimes(root document.Loose) callTimes {
 	return t
 }
 
-func segmentIdentifiers(root, properties, context document.Loose) []rawIdentifier {
+// segmentIdentifiers reads no properties: an address there may be that of a gift's recipient.
+func segmentIdentifiers(root, context document.Loose) []rawIdentifier {
 	traits, remembered := root.FindMember("traits"), context.FindMember("traits")
 	cookie, account := root.FindText("anonymousId"), root.FindText("userId")
 	// An alias doesn't say what kind of id came before. Trackers send the user's, or else the anonymous one.
@@ -169,7 +170,7 @@ func segmentIdentifiers(root, properties, context document.Loose) []rawIdentifie
 		{"cookie", cookie},
 		{"account", account},
 		{"device", context.FindMember("device").FindText("id")},
-		{"email", cmp.Or(traits.FindText("email"), remembered.FindText("email"), properties.FindText("email"))},
+		{"email", cmp.Or(traits.FindText("email"), remembered.FindText("email"))},
 		{"phone", cmp.Or(traits.FindText("phone"), remembered.FindText("phone"))},
 		previous,
 	}

@@ -193,3 +193,11 @@ func TestBatchDefaults(t *testing.T) {
 		}
 	}
 }
+
+func TestPropertiesIdentifyNobody(t *testing.T) {
+	call := wiretest.SegmentCall(`"type":"track","event":"Product Viewed","userId":"u",` +
+		`"properties":{"sku":"A","email":"friend@example.org","phone":"13800138000"}`)
+	if got, want := summariseCall(t, newDecoder(t), call), "product.viewed m-1 A account"; got != want {
+		t.Errorf("call = %s; want %s", got, want)
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/base64"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -108,6 +109,8 @@ func readSnowplow(root document.Loose) *analyticsCall {
 			{"account", account}, {"email", user.FindText("email")},
 		},
 	}
+	// Snowplow has no identify call. After a login, every event names the user.
+	c.linksUser = account != "" || user.FindText("email") != ""
 	c.utm = cmp.Or(wire.NewUTM(root.FindText("mkt_campaign"), root.FindText("mkt_source"), root.FindText("mkt_medium")), wire.ReadUTM(c.url))
 	kind := root.FindText("event", "e", "event_name")
 	for short, name := range snowplowKinds {
@@ -194,7 +197,7 @@ func (s snowplowEntities) readAction(c *analyticsCall) {
 func readSnowplowEntities(root document.Loose) (s snowplowEntities, unreadable string) {
 	s = snowplowEntities{}
 	add := func(schema string, data document.Loose) {
-		schema = strings.TrimRight(document.FoldName(schema), "0123456789")
+		schema = foldSchema(schema)
 		s[schema] = append(s[schema], data.ListItems()...)
 	}
 	for _, name := range []string{"unstruct_event", "ue_pr", "ue_px", "contexts", "co", "cx"} {
@@ -202,19 +205,50 @@ func readSnowplowEntities(root document.Loose) (s snowplowEntities, unreadable s
 		if !ok {
 			unreadable = name
 		}
-		for _, entity := range wrapper.FindMember("data").ListItems() {
+		for _, entity := range cmp.Or(wrapper.FindMember("data"), wrapper).ListItems() {
 			schema, _, _ := strings.Cut(strings.TrimPrefix(entity.FindText("schema"), "iglu:"), "/jsonschema/")
 			add(schema, entity.FindMember("data"))
 		}
 	}
 	for name, data := range root.AllChildren { // the SDKs put the schema into the member's name
-		for _, prefix := range []string{"unstruct_event_", "contexts_"} {
-			if schema, ok := bytes.CutPrefix(name, []byte(prefix)); ok {
-				add(string(schema), data)
+		schema := findColumnSchema(name)
+		if schema == "" || !slices.Contains(snowplowSchemas, schema) {
+			continue
+		}
+		for _, item := range data.ListItems() { // a warehouse writes the column, or each of its items, as JSON text
+			entities, ok := parseEmbedded(item)
+			if !ok {
+				unreadable = schema // unlike the name, it is no text of the sender's
+			}
+			if !entities.HasKind(document.KindNull) {
+				add(schema, entities)
 			}
 		}
 	}
 	return s, unreadable
+}
+
+// snowplowSchemas are those that are read. Other columns may hold any text.
+var snowplowSchemas = []string{
+	snowplowCore + "clientsession", snowplowCore + "addtocart", snowplowCore + "removefromcart",
+	snowplowCore + "sitesearch", snowplowShop + "snowplowecommerceaction", snowplowShop + "user",
+	snowplowShop + "product", snowplowShop + "promotion", snowplowShop + "checkoutstep",
+	snowplowEnhanced + "action", snowplowEnhanced + "actionfieldobject", snowplowEnhanced + "productfieldobject",
+	snowplowEnhanced + "promofieldobject", snowplowEnhanced + "impressionfieldobject",
+}
+
+// findColumnSchema returns the folded schema that a column is named after, or "". Snowflake's names are in capitals.
+func findColumnSchema(name []byte) string {
+	for _, prefix := range []string{"unstruct_event_", "contexts_"} {
+		if len(name) > len(prefix) && bytes.EqualFold(name[:len(prefix)], []byte(prefix)) {
+			return foldSchema(string(name[len(prefix):]))
+		}
+	}
+	return ""
+}
+
+func foldSchema(schema string) string {
+	return strings.TrimRight(document.FoldName(schema), "0123456789")
 }
 
 var toURLAlphabet = strings.NewReplacer("+", "-", "/", "_", "=", "")
@@ -225,7 +259,7 @@ func parseEmbedded(v document.Loose) (document.Loose, bool) {
 		return v, true
 	}
 	text, err := base64.RawURLEncoding.DecodeString(toURLAlphabet.Replace(v.AsText()))
-	if err != nil { // a brace is no base64
+	if err != nil || v.AsText() == "null" { // a brace is no base64
 		text = []byte(v.AsText())
 	}
 	if doc := new(document.Document); doc.ParseJSON(text) {

@@ -159,6 +159,13 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 	}
 	decoder.CountUnknownFields(cfg.reportUnknown)
 	decoder.KeepKeysIf(func() bool { return n.Node != nil && n.IsFromFirstRelease() })
+	decoder.FollowLevel(func() int {
+		if n.Node == nil {
+			return 0
+		}
+		return node.LevelsOf(n.Node).ReadHighest()
+	})
+	decoder.FollowFoundingLevel(func() int { return node.LevelsOf(n.Node).ReadFounding() })
 	schemas, err := cfg.newRegistry()
 	if err != nil {
 		return nil, parts, err

@@ -23,7 +23,7 @@ func readIdentifier(v wire.Value) identifier {
 
 const paymentToken = "payment_token"
 
-// listIdentifiers returns those of an event that a node does not drop.
+// listIdentifiers returns those of an event that are not empty cells.
 func listIdentifiers(e wire.Value) (ids []identifier) {
 	add := func(id identifier) {
 		if id.value != "" && !wire.IsPlaceholder(id.value) && !slices.Contains(ids, id) {
@@ -37,6 +37,23 @@ func listIdentifiers(e wire.Value) (ids []identifier) {
 	}
 	add(identifier{paymentToken, readMember(e, paymentToken)})
 	return ids
+}
+
+// dependsOnStandIn reports whether a node would reject a link or a grant, because it drops a masked identifier.
+// Other rows keep such values, by which a node recognises what release 0.4.0 has imported.
+func dependsOnStandIn(row *Row, e wire.Value) bool {
+	needed := 2
+	if row.Type == typeConsent && readMember(e, "granted") == "true" {
+		needed = 1
+	} else if row.Type != typeLink {
+		return false
+	}
+	ids := listIdentifiers(e)
+	if len(ids) < needed {
+		return false
+	}
+	ids = slices.DeleteFunc(ids, func(id identifier) bool { return wire.IdentifiesNobody(id.typ, id.value) })
+	return len(ids) < needed
 }
 
 // mask keeps enough of a value to tell a person from a filler, since the output may go to a log.

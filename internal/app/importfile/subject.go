@@ -73,6 +73,10 @@ func (s *subjectReview) emitRow(row, lead *Row, isSummed bool) {
 			return
 		}
 	}
+	if dependsOnStandIn(row, e) {
+		s.notes.add(row.Position, 1, "skipped, because the row's identifier is masked or a placeholder")
+		return
+	}
 	if isSummed {
 		s.Preview.addEvent(row, e, row.Type == TypeCount && s.scale.isWeighed[row.Key])
 	}

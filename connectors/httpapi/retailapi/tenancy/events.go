@@ -234,6 +234,13 @@ func (s *Sender) AdoptFeedback(ctx context.Context, e *event.FeedbackGiven) erro
 	return s.ResolveSKUs(ctx, &e.SKU)
 }
 
+// AdoptLink drops the decoder's own rule. Such a link counts as the retailer's, and passes an erasure on.
+func (s *Sender) AdoptLink(e *event.IdentityLinked) {
+	if e.Rule == event.RuleRespelled {
+		s.drop("rule", &e.Rule)
+	}
+}
+
 // AdoptConsent accepts only one identifier's consent to marketing by the tenant's brand.
 func (s *Sender) AdoptConsent(e *event.ConsentChanged) error {
 	switch {

@@ -31,14 +31,18 @@ func SegmentCall(members string) string {
 // and its data, the event's own first.
 func SnowplowForms(entities ...string) map[string]string {
 	var described []string
-	var flat string
+	var flat, warehouse string
 	for i := 0; i < len(entities); i += 2 {
 		described = append(described, fmt.Sprintf(`{"schema":"iglu:%s/jsonschema/1-0-2","data":%s}`, entities[i], entities[i+1]))
 		format := `,"contexts_%s_1":[%s]`
 		if i == 0 {
 			format = `,"unstruct_event_%s_1":%s`
 		}
-		flat += fmt.Sprintf(format, strings.NewReplacer(".", "_", "/", "_", "-", "_").Replace(entities[i]), entities[i+1])
+		schema := strings.NewReplacer(".", "_", "/", "_", "-", "_").Replace(entities[i])
+		member := fmt.Sprintf(format, schema, entities[i+1])
+		flat += member
+		name, data, _ := strings.Cut(member, ":")
+		warehouse += fmt.Sprintf("%s:%q", strings.ToUpper(name), data)
 	}
 	own, contexts := `{"data":`+described[0]+`}`, `{"data":[`+strings.Join(described[1:], ",")+`]}`
 	row := make([]string, 131)
@@ -49,7 +53,9 @@ func SnowplowForms(entities ...string) map[string]string {
 		"row":           strings.Join(row, "\t") + "\n",
 		"row of an app": "shop" + strings.Join(row, "\t"),
 		"enriched":      `{"event":"unstruct","event_id":"m-1","domain_userid":"a-1","derived_tstamp":"2026-11-21T09:00:00.500Z"` + flat + `}`,
-		"tracker":       fmt.Sprintf(sent+`"ue_pr":%q,"co":%q}`, own, contexts),
-		"batch":         `{"schema":"iglu:com.snowplowanalytics.snowplow/payload_data/jsonschema/1-0-4","data":[` + packed + `]}`,
+		"warehouse": `{"EVENT":"unstruct","EVENT_ID":"m-1","DOMAIN_USERID":"a-1",` +
+			`"DERIVED_TSTAMP":"2026-11-21 09:00:00.500"` + warehouse + `}`,
+		"tracker": fmt.Sprintf(sent+`"ue_pr":%q,"co":%q}`, own, contexts),
+		"batch":   `{"schema":"iglu:com.snowplowanalytics.snowplow/payload_data/jsonschema/1-0-4","data":[` + packed + `]}`,
 	}
 }

@@ -1,8 +1,10 @@
 package retailcmd
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -20,11 +22,16 @@ import (
 // files. The cluster does the erasing.
 func newErase() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "erase TYPE:VALUE",
+		Use:   "erase TYPE:VALUE...",
 		Short: "Erase everything stored about a person, under all their identifiers",
 		Long: `Erasure cannot be undone. The person's earlier activity becomes anonymous, even if its
 events arrive late. The command waits until every replica has removed the data from
 disk. Removal continues if you interrupt the command.
+
+Specify the identifiers of one person. An identifier that is shared, or that belongs to
+another customer, is left and reported. The command fails if all identifiers are left.
+Until an upgrade is finished, another customer's identifier may erase that customer too.
+Check with --dry-run first.
 
 Kafka topics, backups and the archive keep the data until their own retention ends.
 Once the erasure is archived, no restore from that archive brings the person back.
@@ -32,44 +39,35 @@ Once the erasure is archived, no restore from that archive brings the person bac
 The person's later activity is also ignored, even if the identifier was unknown.
 A new profile starts when the person gives consent, or authenticates a link between the
 erased identifier and another identifier. See docs/operate/privacy.md.`,
-		Example: "  anabranch erase phone:+8613800138000 --document DSR-17",
-		Args:    cobra.ExactArgs(1),
+		Example: "  anabranch erase loyalty:17850 phone:+8613800138000 --dry-run\n" +
+			"  anabranch erase phone:+8613800138000 --document DSR-17",
+		Args: cobra.MinimumNArgs(1),
 	}
 	var document, reason string
 	cmd.Flags().StringVar(&document, "document", "", "reference number of the erasure request")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason for the erasure")
 	noWait := cmd.Flags().Bool("no-wait", false, "do not wait for removal from disk, which happens within a day")
+	dryRun := cmd.Flags().Bool("dry-run", false, "show what would be erased and left, and change nothing")
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
-		typ, value, err := parseIdentifier(args[0])
+		ids, err := parseErasedIdentifiers(args)
 		if err != nil {
 			return err
 		}
-		if strings.EqualFold(typ, "customer") { // nodes ignore the case of types
-			return ui.Usagef("cannot erase by customer id; specify one of the person's identifiers, " +
-				"such as phone:+8613800138000")
-		}
 		body := map[string]any{"id": rand.Text(), "source": "anabranch-cli", "type": "subject.erased",
-			"identifiers": []any{map[string]string{"type": typ, "value": value}}, "document": document, "reason": reason}
-		switch lookupProblemCode(cmd.Context(), c, typ, value) {
-		case "not_found":
-			ui.Printf(cmd.ErrOrStderr(), "no customer has the identifier %s:…; check its type and spelling\n", typ)
-		case "role_missing":
-			ui.Printf(cmd.ErrOrStderr(),
-				"cannot check %s:… without the role customers; a misspelt or shared identifier erases nobody\n", typ)
-		case "identifier_shared": // the node would accept the request and erase nothing
-			return fmt.Errorf("not erased: %s:… is shared by too many people to identify anyone; "+
-				"specify an identifier that only this person uses", typ)
+			"identifiers": ids, "document": document, "reason": reason}
+		shared := checkIdentifiers(cmd.Context(), cmd.ErrOrStderr(), c, ids)
+		if *dryRun {
+			return previewErasure(cmd.Context(), c, out, body)
 		}
-		if isKeyRotated(cmd.Context(), c) {
-			ui.Printf(cmd.ErrOrStderr(), "the pseudonym key was rotated, "+
-				"and identifiers are linked only within one key version; "+
-				"erase each of the person's other identifiers too\n")
+		left := strings.Join(shared, "; ")
+		if len(shared) == len(ids) { // an older node would accept the request and erase nothing
+			return errors.New(left + "; specify an identifier that only this person uses")
 		}
 		before, _, err := api.Call[clusterapi.ErasuresBody](cmd.Context(), c, api.Get(nil, "erasures"))
 		if err != nil {
 			return err
 		}
-		if err := submitErasure(cmd.Context(), c, out, body); err != nil || *noWait {
+		if err := submitErasure(cmd.Context(), c, out, body, left); err != nil || *noWait {
 			return err
 		}
 		err = awaitSweep(cmd.Context(), cmd.ErrOrStderr(), c, before)
@@ -79,6 +77,46 @@ erased identifier and another identifier. See docs/operate/privacy.md.`,
 		}
 		return err
 	})
+}
+
+type rawIdentifier struct {
+	Type  string `json:"type"`
+	Value string `json:"value"`
+}
+
+func parseErasedIdentifiers(args []string) (ids []rawIdentifier, err error) {
+	for _, arg := range args {
+		typ, value, err := parseIdentifier(arg)
+		if err != nil {
+			return nil, err
+		}
+		if strings.EqualFold(typ, "customer") { // nodes ignore the case of types
+			return nil, ui.Usagef("cannot erase by customer id; specify one of the person's identifiers, " +
+				"such as phone:+8613800138000")
+		}
+		ids = append(ids, rawIdentifier{typ, value})
+	}
+	return ids, nil
+}
+
+// checkIdentifiers warns if an erasure may miss the person. It returns a message for each shared identifier.
+func checkIdentifiers(ctx context.Context, w io.Writer, c *api.Client, ids []rawIdentifier) (shared []string) {
+	for _, id := range ids {
+		switch lookupProblemCode(ctx, c, id.Type, id.Value) {
+		case "not_found":
+			ui.Printf(w, "no customer has the identifier %s:…; check its type and spelling\n", id.Type)
+		case "role_missing":
+			ui.Printf(w, "cannot check %s:… without the role customers; "+
+				"a misspelt or shared identifier erases nobody\n", id.Type)
+		case "identifier_shared":
+			shared = append(shared, "not erased: "+id.Type+":… is shared by too many people to identify anyone")
+		}
+	}
+	if isKeyRotated(ctx, c) {
+		ui.Printf(w, "the pseudonym key was rotated, and identifiers are linked only within one key version; "+
+			"erase each of the person's other identifiers too\n")
+	}
+	return shared
 }
 
 // lookupProblemCode returns the code that says why an identifier belongs to no customer,
@@ -95,16 +133,23 @@ func isKeyRotated(ctx context.Context, c *api.Client) bool {
 	return err == nil && strings.Contains(status.Fingerprint, "+")
 }
 
-func submitErasure(ctx context.Context, c *api.Client, out *ui.Output, body any) error {
-	a, answer, err := api.Call[struct{ Outcome, Code string }](ctx, c, api.Post(body, "events"))
+// submitErasure prints what the node says it has left. An older node says nothing, and then left is printed.
+func submitErasure(ctx context.Context, c *api.Client, out *ui.Output, body any, left string) error {
+	a, answer, err := api.Call[struct{ Outcome, Code, Detail string }](ctx, c, api.Post(body, "events"))
 	if err != nil {
 		return err
+	}
+	if a.Code == "nothing_erased" {
+		return errors.New(a.Detail)
 	}
 	if a.Outcome != "applied" {
 		return fmt.Errorf("not erased: %s %s", a.Outcome, a.Code)
 	}
 	return out.PrintDocument(answer, func(w *ui.Page) {
 		w.Println("being erased, with all data linked to the same person")
+		if note := cmp.Or(a.Detail, left); note != "" {
+			w.Println(note)
+		}
 	})
 }
 

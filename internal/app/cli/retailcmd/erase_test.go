@@ -79,3 +79,43 @@ func TestEraseStopped(t *testing.T) {
 		t.Errorf("stopped erase = %d: %s%s; want to hear what goes on", code, out.String(), errs.String())
 	}
 }
+
+func TestEraseReportsWhatIsLeft(t *testing.T) {
+	const (
+		left    = `"left":[{"identifier":"phone:0839ab","detail":"shared by too many people"}]}`
+		bob     = `{"customers":[{"customer":"c-1","identifiers":["loyalty:12ab34"],"purchases":3}],`
+		detail  = `"detail":"not erased: phone:0839ab"}`
+		preview = "POST /v1/erasure-previews"
+		events  = "POST /v1/events"
+	)
+	for _, c := range []struct {
+		flag, route, response string
+		code                  int
+		says                  string
+	}{
+		{"--dry-run", preview, bob + left, ui.ExitOK, "c-1 3 days loyalty:12ab34 WOULD LEAVE WHY phone:0839ab shared"},
+		{"--dry-run", preview, `{"refused":true,` + left, ui.ExitFailed, "nobody would be erased"},
+		{"--dry-run", events, `{"outcome":"applied"}`, ui.ExitFailed, "does not support --dry-run"},
+		{"--no-wait", events, `{"outcome":"applied",` + detail, ui.ExitOK, "same person not erased: phone:0839ab"},
+		{"--no-wait", events, `{"outcome":"applied"}`, ui.ExitOK, "same person not erased: phone:… is shared"},
+		{"--no-wait", events, `{"outcome":"refused","code":"nothing_erased",` + detail, ui.ExitFailed, "phone:0839ab"},
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch r.Method + " " + r.URL.Path {
+			case c.route:
+				_, _ = w.Write([]byte(c.response))
+			case "GET /v1/erasures", "GET /v1/customers/loyalty/7":
+				_, _ = w.Write([]byte("{}"))
+			case "GET /v1/customers/phone/8":
+				http.Error(w, `{"detail":"shared","code":"identifier_shared"}`, http.StatusNotFound)
+			default:
+				http.Error(w, `{"detail":"no such path","code":"unknown_path"}`, http.StatusNotFound)
+			}
+		}))
+		code, out, errs := run(t, "erase", "loyalty:7", "phone:8", c.flag, "--addr", server.URL)
+		server.Close()
+		if got := strings.Join(strings.Fields(out+errs), " "); code != c.code || !strings.Contains(got, c.says) {
+			t.Errorf("erase %s, given %s = %d: %s; want %d and %q", c.flag, c.response, code, got, c.code, c.says)
+		}
+	}
+}
