@@ -3,7 +3,6 @@ package acceptance
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -25,13 +24,15 @@ import (
 	"anabranch.dev/topology/retail"
 )
 
+var storiesOfPersons = []string{"wang_xiaoming_at_once", "wang_xiaoming_late", "ten_visits", "complaint"}
+
 // Stories of persons are told twice: to cores in memory, where package retail has
 // them word for word, and through Kafka to three processes, a leader of which is killed
 // in the middle. The same comes out, once.
 func TestPersonsThroughKafka(t *testing.T) {
 	t.Parallel()
 	tier.Require(t, tier.CI) // tells stories of persons to three processes
-	for i, name := range []string{"wang_xiaoming_at_once", "wang_xiaoming_late", "ten_visits", "complaint"} {
+	for i, name := range storiesOfPersons {
 		for groups := 1; groups <= 2; groups++ {
 			if !tier.IsFull() && groups != i%2+1 {
 				continue
@@ -82,10 +83,11 @@ type retelling struct {
 	story      *operatortest.Story
 	said       []said
 	end        state.Time
-	want       map[string]int    // what came out, and how often
+	want       *recordCounts     // what came out
 	ids        map[string]string // decision ids of that, with what they stand for
 	kills      []int             // a leader is killed before each of these in said; by default in the middle
 	asks       bool              // customers are looked up where the story does so
+	pick       func(n int) int   // if set, chooses which waiting message between groups arrives next in memory
 }
 
 // said is an event as it stands in its topic, or, without one, that time has passed.
@@ -98,7 +100,12 @@ type said struct {
 
 func newRetelling(t *testing.T, groups int) *retelling {
 	t.Helper()
-	r := &retelling{t: t, groups: groups, key: newKey(t), want: map[string]int{}, ids: map[string]string{}}
+	return newRetellingWithKey(t, groups, newKey(t))
+}
+
+func newRetellingWithKey(t *testing.T, groups int, keyFile string) *retelling {
+	t.Helper()
+	r := &retelling{t: t, groups: groups, key: keyFile, want: newRecordCounts(t, groups), ids: map[string]string{}}
 	text, err := os.ReadFile(r.key)
 	if err != nil {
 		t.Fatal(err)
@@ -141,7 +148,7 @@ func (r *retelling) tell(path string) {
 			r.said = append(r.said, said{at: r.story.Now(), topic: typ, value: value, known: known, read: read})
 		} else {
 			before := r.story.Now()
-			if _, err := r.story.Tell(d); err != nil {
+			if err := r.runDirective(d); err != nil {
 				d.Fatalf(t, "%s: %v", d.Cmd, err)
 			}
 			if now := r.story.Now(); now > before {
@@ -151,6 +158,16 @@ func (r *retelling) tell(path string) {
 		return d.Expected
 	})
 	r.end = r.story.Now()
+}
+
+// runDirective tells one directive in memory, and delivers all messages that follow from it.
+func (r *retelling) runDirective(d *datadriven.TestData) error {
+	r.story.Slow(r.pick != nil && d.Cmd != "clock" && d.Cmd != "repeat") // no message waits while time passes
+	_, err := r.story.Tell(d)
+	for hasMore := true; hasMore && err == nil; {
+		_, hasMore, err = r.story.Deliver(r.pick)
+	}
+	return err
 }
 
 // through has an event go the way through JSON, and keeps that. What a story does not say
@@ -216,7 +233,7 @@ func (r *retelling) emitted(record *operators.Record) {
 		r.t.Fatal(err)
 	}
 	if text := r.essence(value); text != "" {
-		r.want[text]++
+		r.want.add(text, value)
 		r.ids[record.ID] = text
 	}
 }
@@ -292,7 +309,7 @@ func (r *retelling) retell() *fleet {
 			if strings.Contains(s.value, id) { // an answer to something that has another id here
 				settle()
 				if heard.ids[text] == "" {
-					heard.same(r.want)
+					heard.compareWith(r.want)
 					t.Fatalf("an answer to what has not come: %s", text)
 				}
 				s.value = strings.ReplaceAll(s.value, id, heard.ids[text])
@@ -308,12 +325,12 @@ func (r *retelling) retell() *fleet {
 	w.markAll(r.end + state.Time(len(r.said)))
 	f.settle(w.flush())
 	heard.toEnd()
-	heard.same(r.want)
+	heard.compareWith(r.want)
 	if letters := readLetters(t, broker); letters.count != 0 {
 		t.Errorf("dead letters %v; want none", letters.codes)
 	}
 	f.sameDigests()
-	t.Logf("%d events, %d records", len(r.said), len(r.want))
+	t.Logf("%d events, %d records", len(r.said), len(r.want.counts))
 	return f
 }
 
@@ -339,35 +356,19 @@ func (r *retelling) wantCustomer(f *fleet, s said) {
 // hearing is what came out of the processes.
 type hearing struct {
 	*tail
-	count map[string]int
-	ids   map[string]string // by what they stand for
+	*recordCounts
+	ids map[string]string // by what they stand for
 }
 
 func (r *retelling) listen(broker string, more ...string) *hearing {
 	r.t.Helper()
-	h, names := &hearing{count: map[string]int{}, ids: map[string]string{}}, retail.DefaultTopics()
+	h, names := &hearing{recordCounts: newRecordCounts(r.t, r.groups), ids: map[string]string{}}, retail.DefaultTopics()
 	h.tail = newTail(r.t, broker, func(_ string, record *connectors.RawRecord) {
 		if text := r.essence(record.Value); text != "" {
-			h.count[text]++
-			var e struct{ ID string }
-			if err := json.Unmarshal(record.Value, &e); err != nil {
-				r.t.Fatal(err)
-			}
-			h.ids[text] = e.ID
+			h.ids[text] = h.add(text, record.Value)
 		}
 	}, append(more, names[retail.TopicAllocations], names[retail.TopicAlerts], names[retail.TopicCustomers])...)
 	return h
-}
-
-func (h *hearing) same(want map[string]int) {
-	h.t.Helper()
-	all := maps.Clone(want)
-	maps.Copy(all, h.count)
-	for _, text := range slices.Sorted(maps.Keys(all)) {
-		if h.count[text] != want[text] {
-			h.t.Errorf("came %d times, want %d: %s", h.count[text], want[text], text)
-		}
-	}
 }
 
 // teller writes to a cluster on the replay clock, which hears all in the order in which it
