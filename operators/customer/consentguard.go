@@ -24,8 +24,12 @@ type consentGuard struct {
 }
 
 func (cg *consentGuard) isNeeded(residents []resident) bool {
-	return cg.c.Level() >= feature.Subjects &&
-		slices.ContainsFunc(residents, func(r resident) bool { return r.Consents > 0 })
+	for i := range residents { // by index, because a resident is too large to copy
+		if residents[i].Consents > 0 {
+			return cg.c.Level() >= feature.Subjects
+		}
+	}
+	return false
 }
 
 // fragment is the members of a former customer that stay together.

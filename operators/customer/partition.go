@@ -16,6 +16,8 @@ type partitioner struct {
 	regrouper *regrouper
 	brands    *brandKeeper
 	guard     *consentGuard
+
+	residents []resident // of the current regrouping; the next one overwrites them
 }
 
 // maxChangesPerCall bounds the changed customers and handovers of one call at a small home.
@@ -26,11 +28,10 @@ const maxChangesPerCall = 100
 // identifier stays as it is.
 func (pt *partitioner) partitionHome(because *event.LinkEvidence) {
 	pt.policies.loadGuards(pt.c)
-	s := pt.regrouper.newRegrouping(pt.roster.allResidents(), pt.roster.allLinks())
+	pt.residents = pt.roster.appendResidents(pt.residents[:0])
+	s := pt.regrouper.newRegrouping(pt.residents, pt.roster.allLinks())
 	s.because, s.budget = because, maxChangesPerCall
-	members := asMembers(s.residents)
-	parts := slices.DeleteFunc(identity.Components(s.links, members), s.incompleteFilter())
-	customers, refused := identity.Partition(s.links, membersOf(parts, members), pt.policies.guards)
+	parts, customers, refused := s.partitionCompleteParts()
 	s.setCustomers(customers)
 	hasConsents := pt.guard.isNeeded(s.residents)
 	if hasConsents && (len(customers) != 1 || len(customers[0].Members) < len(s.residents)) {
@@ -60,6 +61,21 @@ func (pt *partitioner) partitionHome(because *event.LinkEvidence) {
 	if s.budget < 0 {
 		pt.inviter.inviteSelf()
 	}
+}
+
+// partitionCompleteParts returns the connected parts that have no link to an absent identifier, and their customers.
+func (s *regrouping) partitionCompleteParts() (parts, customers []identity.Customer, refused []identity.Refusal) {
+	members, waiting := asMembers(s.residents), s.listWaiting()
+	if len(waiting) > 0 {
+		parts = slices.DeleteFunc(identity.Components(s.links, members), waiting.includesMemberOf)
+		customers, refused = identity.Partition(s.links, membersOf(parts, members), s.guards)
+		return parts, customers, refused
+	}
+	customers, refused = identity.Partition(s.links, members, s.guards)
+	if len(customers) == 1 { // as is usual; a customer's members are connected
+		return customers, customers, refused
+	}
+	return identity.Components(s.links, members), customers, refused
 }
 
 func (pt *partitioner) revokeContestedGrants(s *regrouping, refused []identity.Refusal) {

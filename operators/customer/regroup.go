@@ -90,9 +90,14 @@ func (s *regrouping) reassignMembers(customers []identity.Customer) map[string]*
 	return joined
 }
 
-// incompleteFilter returns a test for parts with a link to an absent identifier.
-func (s *regrouping) incompleteFilter() func(identity.Customer) bool {
-	var waits []string
+// waitingMembers are the sorted keys of the members that have a link to an absent identifier.
+type waitingMembers []string
+
+func (w waitingMembers) includesMemberOf(part identity.Customer) bool {
+	return slices.ContainsFunc(part.Members, func(key string) bool { return containsSorted(w, key) })
+}
+
+func (s *regrouping) listWaiting() (waits waitingMembers) {
 	for i := range s.links {
 		a, b := s.byKey[s.links[i].A] != nil, s.byKey[s.links[i].B] != nil
 		if a && !b {
@@ -103,9 +108,7 @@ func (s *regrouping) incompleteFilter() func(identity.Customer) bool {
 		}
 	}
 	slices.Sort(waits)
-	return func(p identity.Customer) bool {
-		return slices.ContainsFunc(p.Members, func(key string) bool { return containsSorted(waits, key) })
-	}
+	return waits
 }
 
 // proposeRefused proposes, once each, the matches that guards refused.

@@ -29,7 +29,7 @@ func (pp *passPlanner) planPass(key string, meeting *event.HomeMerge) {
 	pp.roster.excluded, pp.large.Excluded = pp.large.Excluded, nil
 	s := pp.regrouper.newRegrouping(pp.roster.allResidents(), pp.roster.allLinks())
 	pp.classifyHome(s)
-	incomplete, owners := s.incompleteFilter(), map[string]bool{}
+	incomplete, owners := s.listWaiting().includesMemberOf, map[string]bool{}
 	var outward []identity.Link
 	s.links = slices.DeleteFunc(s.links, func(l identity.Link) bool {
 		a, b := s.byKey[l.A] != nil, s.byKey[l.B] != nil
