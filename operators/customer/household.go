@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
@@ -14,7 +15,10 @@ import (
 // answerSurvey tells an erasure whose a member is.
 func (er *eraser) answerSurvey(key string, m *Member, question *event.ErasureSurvey) {
 	er.policies.loadGuards(er.c)
-	standing := er.roster.readStanding(er.policies.guards, key, m)
+	standing, unlisted := er.roster.readStanding(er.policies.guards, &Question{Identifier: key}, m)
+	if unlisted > 0 {
+		operators.CountForgotten(er.c, "other_users", unlisted)
+	}
 	er.seek.Emit(er.c, question.Asker, identity.AnswerSurvey(question, standing))
 }
 

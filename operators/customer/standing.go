@@ -35,7 +35,8 @@ const maxUsers = 8
 
 // maxListedCustomers bounds the lists of an [event.Standing].
 //
-// No limit: it is more than a split keeps apart, and twice the users that make an identifier shared by default.
+// Limit (customers): Other users of one identifier that an erasure and its preview consider.
+// Beyond (forgets other_users): Further users get no `other_user` alert. They are not erased either.
 const maxListedCustomers = 16
 
 // readUsage reads only the personal members, because it is devices that make a home large.
@@ -264,19 +265,23 @@ func (ro *roster) listLinkedCustomers(u *usage) (ids []string) {
 	return ids
 }
 
-// readStanding says whose a member is.
-func (ro *roster) readStanding(g *identity.Guards, key string, m *Member) *event.Standing {
+// readStanding says whose a member is. unlisted counts the other users beyond [maxListedCustomers].
+func (ro *roster) readStanding(g *identity.Guards, q *Question, m *Member) (s *event.Standing, unlisted int) {
 	if m.Erased {
-		return &event.Standing{Identifier: key, Excluded: identity.Erased}
+		return &event.Standing{Identifier: q.Identifier, Excluded: identity.Erased}, 0
 	}
-	u := ro.readUsage(g, key)
+	u := ro.readUsage(g, q.Identifier)
 	isContested, users := u.contestedSince("") != 0, u.otherUsers
 	if isContested {
 		users = ro.listLinkedCustomers(u)
 	}
-	return &event.Standing{Identifier: key, Customer: ro.customerID(m.Customer), Types: u.types,
-		IsContested: isContested, OtherUsers: users[:min(len(users), maxListedCustomers)],
-		Owners: u.companions[:min(len(u.companions), maxUsers/2)], SplitOff: ro.listSplitOff(u)}
+	if q.GrantTime != 0 {
+		isContested = u.isContestedAt(q.GrantTime, q.Brand)
+	}
+	listed := min(len(users), maxListedCustomers)
+	return &event.Standing{Identifier: q.Identifier, Customer: ro.customerID(m.Customer), Types: u.types,
+		IsContested: isContested, OtherUsers: users[:listed],
+		Owners: u.companions[:min(len(u.companions), maxUsers/2)], SplitOff: ro.listSplitOff(u)}, len(users) - listed
 }
 
 func (o *Operator) queryStanding(r operators.Reader, q *Question) (*event.Standing, error) {
@@ -286,9 +291,6 @@ func (o *Operator) queryStanding(r operators.Reader, q *Question) (*event.Standi
 		return nil, nil
 	}
 	guards := identity.NewGuards(policy.Identity(r, o.Policies).Identity)
-	standing := in.roster.readStanding(guards, q.Identifier, m)
-	if q.GrantTime != 0 && !m.Erased {
-		standing.IsContested = in.roster.readUsage(guards, q.Identifier).isContestedAt(q.GrantTime, q.Brand)
-	}
+	standing, _ := in.roster.readStanding(guards, q, m)
 	return standing, nil
 }

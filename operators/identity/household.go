@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )
 
@@ -13,10 +14,16 @@ import (
 // householdTxn does the work of such an identifier, or of one that it asks, within a call.
 type householdTxn struct{ *txn }
 
+// maxHouseholdAccounts bounds the size of an offer.
+//
+// Limit (customers): Accounts of one email address or phone number that an event's other identifiers can tell apart.
+// Beyond (forgets household_accounts): An event of a further account counts for the owner of the address or number.
+const maxHouseholdAccounts = 32
+
 // noteUsers marks this identifier if its new partner is the second account of one type. The mark spares all other
 // identifiers a look at their partners for each event.
 func (tx householdTxn) noteUsers(partner string) {
-	if !tx.status.HasSeveralUsers && tx.c.Level() >= feature.Subjects &&
+	if !tx.status.HasSeveralUsers && tx.c.Level() >= feature.Subjects && tx.o.partners.Count(tx.c) > 1 &&
 		tx.guards.ClassOf(partner) == ClassAccount && tx.guards.ClassOf(tx.c.Key()) != ClassAccount {
 		tx.status.HasSeveralUsers = len(tx.o.partners.FirstKeys(tx.c, TypeOf(partner)+":", 2)) > 1
 	}
@@ -35,7 +42,12 @@ func (tx householdTxn) prefersOthers(m *event.MemberUpdated) bool {
 }
 
 func (tx householdTxn) offerToOthers(m *event.MemberUpdated) {
-	m.Route.Others, m.Route.Accounts = append(slices.Clone(m.Route.Others), tx.c.Key()), tx.listAccounts(m.Route.Brand)
+	accounts := tx.listAccounts(m.Route.Brand)
+	if len(accounts) > maxHouseholdAccounts {
+		operators.CountForgotten(tx.c, "household_accounts", 1)
+		accounts = accounts[:maxHouseholdAccounts]
+	}
+	m.Route.Others, m.Route.Accounts = append(slices.Clone(m.Route.Others), tx.c.Key()), accounts
 	tx.passOffer(m)
 }
 

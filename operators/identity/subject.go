@@ -104,7 +104,7 @@ func (tx *txn) considerOffer(m *event.MemberUpdated) {
 	case !tx.admitEvent(timeOf(m), m.Consent != nil):
 		numberTxn{tx}.declineOffer(m)
 	case nextDoubt != 0 && tx.measureDoubt(route.Others[0], route.Brand) > nextDoubt,
-		nextAccount != "" && isOneOfSeveral(nextAccount, tx.listAccounts(route.Brand)):
+		nextAccount != "" && tx.isOneOfSeveral(nextAccount, route.Brand):
 		tx.yieldToPhone(m)
 	case householdTxn{tx}.prefersOthers(m):
 		householdTxn{tx}.offerToOthers(m)
@@ -261,25 +261,24 @@ func (tx *txn) measureDoubt(companion, brand string) int64 {
 	return doubt
 }
 
-// No limit: a household has fewer, and by default an identifier with more accounts becomes shared.
-const maxListedAccounts = 16
-
-// listAccounts returns the accounts of each type that a sender has linked with this identifier.
+// listAccounts returns the accounts that a sender has linked with this identifier, by type. It stops soon after
+// [maxHouseholdAccounts].
 func (tx *txn) listAccounts(brand string) (keys []string) {
 	for _, typ := range tx.guards.Known {
-		limit := len(keys) + maxListedAccounts
 		tx.o.partners.Scan(tx.c, typ+":", func(key string, p *Partner) bool {
 			if p.metBy(brand) != 0 {
 				keys = append(keys, key)
 			}
-			return len(keys) < limit
+			return len(keys) <= maxHouseholdAccounts
 		})
 	}
 	return keys
 }
 
-func isOneOfSeveral(key string, keys []string) bool {
-	return len(keys) > 1 && slices.Contains(keys, key)
+// isOneOfSeveral reports whether a sender has linked this identifier with an account, and with another one too.
+func (tx *txn) isOneOfSeveral(account, brand string) bool {
+	p := tx.o.partners.Stored(tx.c, account)
+	return p != nil && p.metBy(brand) != 0 && len(tx.listAccounts(brand)) > 1
 }
 
 // timeOf returns the event time of a fact, a consent or traits.
