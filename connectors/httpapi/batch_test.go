@@ -1,16 +1,24 @@
 package httpapi_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 func TestBatch(t *testing.T) {
@@ -47,6 +55,38 @@ func TestBatch(t *testing.T) {
 			t.Errorf("batch %.20s = %d: %s; want %s", tt.ids, w.Code, w.Body, tt.want)
 		}
 	}
+}
+
+// Each forecast here waits for a group that can't be read.
+func TestSlowForecastsPreventNoEvent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const timeout, events = 8 * time.Second, 20
+		domain := &httpapi.Domain{
+			Declares:  func(state.Visitable) bool { return false },
+			Matches:   func(*topology.Plan) bool { return false },
+			NewPolicy: func(*topology.Plan, *backend.Stages) access.Policy { return access.Closed{} },
+			Forecast: func(ctx context.Context, _ *backend.Stages, _ []operators.Event, end time.Time) httpapi.Forecast {
+				ctx, cancel := context.WithDeadline(ctx, end)
+				defer cancel()
+				<-ctx.Done()
+				return httpapi.Forecast{Detail: "unchecked"}
+			},
+		}
+		cluster := &fake{OnSubmit: func(operators.Event, bool) (connectors.Reply, error) {
+			return connectors.Reply{Outcome: core.OutcomeApplied}, nil
+		}}
+		h := newHandler(t, cluster, func(c *httpapi.Config) {
+			c.Timeout, c.Features = timeout, []httpapi.Feature{{Domain: domain}}
+		})
+		body, began := strings.Repeat(`{"id":"a","type":"cart.viewed"}`+"\n", events), time.Now()
+		w := call(t, h, "POST", "/v1/events", body, "Content-Type", "application/x-ndjson")
+		if w.Code != 200 || strings.Count(w.Body.String(), `{"outcome":"applied","detail":"unchecked"}`) != events {
+			t.Errorf("batch = %d %s; want each event applied, with the forecast's note", w.Code, w.Body)
+		}
+		if took := time.Since(began); took != timeout/4 {
+			t.Errorf("the batch took %s; want %s", took, timeout/4)
+		}
+	})
 }
 
 func TestReadersReports(t *testing.T) {

@@ -1,6 +1,8 @@
 package group
 
 import (
+	"errors"
+	"io"
 	"slices"
 	"testing"
 
@@ -60,6 +62,38 @@ func TestErasureWaitsForReceivedSnapshot(t *testing.T) {
 	}
 	if e, err := r.ErasureStatus(); err != nil || e.State != connectors.ErasureDone {
 		t.Errorf("erasure after the snapshot is deleted = %+v, %v; want %s", e, err, connectors.ErasureDone)
+	}
+	r.mustEnd()
+}
+
+// Nor is the replica done between accepting such a snapshot and installing it.
+func TestErasureWaitsForInstalledSnapshot(t *testing.T) {
+	r := start(t, config(t, t.TempDir(), &broker{}))
+	r.add("1", "anna", 1)
+	r.erase("anna")
+	if err := r.sweepFiles(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	snapshots := r.eraser.storage.snapshots
+	stored, err := snapshots.List()
+	if err != nil {
+		t.Fatal(err)
+	}
+	meta, stream, err := snapshots.Open(stored[0].ID)
+	if err != nil {
+		t.Fatal(err)
+	}
+	snapshots.SetVerifier(nil) // the copy has another index than its state
+	sink, err := snapshots.Create(1, meta.Index+1_000, meta.Term, meta.Configuration, meta.ConfigurationIndex, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = io.Copy(sink, stream)
+	if err := errors.Join(err, stream.Close(), sink.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if e, err := r.ErasureStatus(); err != nil || e.State != connectors.ErasureSweeping {
+		t.Errorf("erasure before a snapshot is installed = %+v, %v; want %s", e, err, connectors.ErasureSweeping)
 	}
 	r.mustEnd()
 }

@@ -126,6 +126,25 @@ func TestGrantWithoutSubjectIsRefused(t *testing.T) {
 	}
 }
 
+// A grant without a time has a later one when it is sent again, but it had its effect the first time.
+func TestRepeatedGrantIsNotRefused(t *testing.T) {
+	h := openHousehold(t)
+	const tablet = `{"type":"cookie","value":"tablet"}`
+	const grant = `{"type":"consent.changed","id":"grant","purpose":"marketing","granted":true,` +
+		`"identifiers":[` + tablet + `]}`
+	expectOutcome := func(want string) {
+		t.Helper()
+		if got := h.Call(http.MethodPost, "events", grant).Body.String(); !strings.Contains(got, `"outcome":"`+want) {
+			t.Errorf("grant = %s; want the outcome %s", got, want)
+		}
+	}
+	h.logIn(annsAccount, tablet)
+	expectOutcome("applied")
+	h.logIn(bobsAccount, tablet)
+	h.Await("the tablet to be contested", func() bool { return h.preview(tablet).Refused })
+	expectOutcome("duplicate")
+}
+
 // beforeSubjects is a cluster whose upgrade is not finished.
 type beforeSubjects struct{ connectors.Cluster }
 

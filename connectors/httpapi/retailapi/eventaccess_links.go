@@ -93,7 +93,7 @@ func (k *linkCheck) putBuyerFirst(ctx context.Context, ids []event.Identifier) (
 	if len(known) < 2 {
 		return ids, nil
 	}
-	buyer, err := k.homes.findSubject(ctx, ids)
+	buyer, _, err := k.homes.findSubject(ctx, ids, customer.Question{})
 	if buyer == "" {
 		return ids, err
 	}

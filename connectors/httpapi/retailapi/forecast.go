@@ -63,41 +63,22 @@ func listPreferenceIdentifiers(payload any) (ids []event.Identifier, brand strin
 func (h *homeFinder) forecastPreference(
 	ctx context.Context, ids []event.Identifier, question customer.Question,
 ) httpapi.Forecast {
-	unreadable := httpapi.Forecast{Detail: "the identifiers can't be checked now; " + // a cause could name a pseudonym
-		"an identity.alert of the kind not_applied follows if the event applies to nobody"}
-	guards, err := h.readGuards(ctx)
-	if err != nil {
-		return unreadable
+	subject, skipped, err := h.findSubject(ctx, ids, question)
+	switch {
+	case err != nil: // its text could name a pseudonym
+		return httpapi.Forecast{Detail: "the identifiers can't be checked now; " +
+			"an identity.alert of the kind not_applied follows if the event applies to nobody"}
+	case subject != "":
+		return httpapi.Forecast{}
 	}
-	var skipped []string
-	for _, key := range guards.ListSubjects(ids) {
-		question.Identifier = key
-		standing, err := h.readCandidate(ctx, guards, question)
+	var names []string
+	for _, standing := range skipped {
 		reason := identity.Contested
-		switch {
-		case err != nil:
-			return unreadable
-		case standing.Excluded == identity.Shared:
+		if standing.Excluded == identity.Shared {
 			reason = identity.Shared
-		case !standing.IsContested:
-			return httpapi.Forecast{}
 		}
-		skipped = append(skipped, identity.ShortKey(key)+" ("+reasonsToLeave[reason]+")")
+		names = append(names, identity.ShortKey(standing.Identifier)+" ("+reasonsToLeave[reason]+")")
 	}
 	return httpapi.Forecast{Refusal: codeNoSubject, SparesDuplicate: true,
-		Detail: "not applied to " + strings.Join(skipped, ", ") + adviceOwnIdentifier}
-}
-
-// readCandidate does not query the home of an account, which is never contested.
-func (h *homeFinder) readCandidate(
-	ctx context.Context, guards *identity.Guards, question customer.Question,
-) (event.Standing, error) {
-	if guards.ClassOf(question.Identifier) != identity.ClassAccount {
-		return h.queryStanding(ctx, &question)
-	}
-	place, err := h.readPlace(ctx, question.Identifier)
-	if place == nil {
-		return event.Standing{}, err
-	}
-	return event.Standing{Excluded: place.Excluded}, nil
+		Detail: "not applied to " + strings.Join(names, ", ") + adviceOwnIdentifier}
 }

@@ -81,7 +81,7 @@ func (a *guideAPI) chooseIdentifier(
 	if !a.Stages.HasLevel(feature.Subjects) {
 		return *identity.Anchor(ids), nil
 	}
-	switch key, err := a.people.homes.findSubject(ctx, ids); {
+	switch key, _, err := a.people.homes.findSubject(ctx, ids, customer.Question{}); {
 	case err != nil:
 		return event.Identifier{}, unreadable
 	case key != "":

@@ -53,22 +53,42 @@ func (h *homeFinder) queryStanding(ctx context.Context, q *customer.Question) (e
 	return *atHome, nil
 }
 
-// findSubject returns the first candidate for an event's subject that is neither shared nor contested, or "".
-func (h *homeFinder) findSubject(ctx context.Context, ids []event.Identifier) (key string, err error) {
+// findSubject returns the first candidate for an event's subject that is neither shared nor contested, or "". It also
+// returns the candidates before that one. question has the time and brand of a grant, if the event is one.
+func (h *homeFinder) findSubject(
+	ctx context.Context, ids []event.Identifier, question customer.Question,
+) (key string, skipped []event.Standing, err error) {
 	guards, err := h.readGuards(ctx)
 	if err != nil {
-		return "", err
+		return "", nil, err
 	}
 	for _, key := range guards.ListSubjects(ids) {
-		standing, err := h.readStanding(ctx, key)
+		question.Identifier = key
+		standing, err := h.readCandidate(ctx, guards, question)
 		if err != nil {
-			return "", err
+			return "", nil, err
 		}
 		if standing.Excluded != identity.Shared && !standing.IsContested {
-			return key, nil
+			return key, skipped, nil
 		}
+		skipped = append(skipped, standing)
 	}
-	return "", nil
+	return "", skipped, nil
+}
+
+// readCandidate does not query the home of an account, which is never contested.
+func (h *homeFinder) readCandidate(
+	ctx context.Context, guards *identity.Guards, question customer.Question,
+) (event.Standing, error) {
+	if guards.ClassOf(question.Identifier) != identity.ClassAccount {
+		return h.queryStanding(ctx, &question)
+	}
+	standing := event.Standing{Identifier: question.Identifier}
+	place, err := h.readPlace(ctx, question.Identifier)
+	if place != nil {
+		standing.Excluded = place.Excluded
+	}
+	return standing, err
 }
 
 // readPlace returns nil for an unknown identifier.
