@@ -32,7 +32,12 @@ func (r *reader) isUpgraded() bool {
 	return false
 }
 
-// revisesIdentifiers is asked only for a value that a revision concerns.
+// isNewCluster reports whether the cluster is known to have stored nothing under the pseudonyms of earlier releases.
+func (r *reader) isNewCluster() bool {
+	return r.decoder.readFoundingLevel != nil && r.revisesIdentifiers() && !r.isUpgraded()
+}
+
+// revisesIdentifiers is not asked for the usual value, which no revision concerns.
 func (r *reader) revisesIdentifiers() bool {
 	d := r.decoder
 	if r.keepsFormer || !d.canLink() {

@@ -155,4 +155,7 @@ func TestNewClusterHasNoFormerPseudonyms(t *testing.T) {
 			t.Errorf("%s reaches the bare number", fields)
 		}
 	}
+	if got := decodeNamed(t, d, withdrawal, "device", upperUUID, "email", "Ann <ann@example.org>"); len(got) != 1 {
+		t.Errorf("a withdrawal gives %d events, each of which makes a customer; want 1", len(got))
+	}
 }

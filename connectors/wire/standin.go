@@ -26,7 +26,7 @@ func isStandIn(typ, value string) bool {
 	case "card", "loyalty", "payment_token":
 		return isRedaction(value) || isMasked(value) || isCrossedOut(value, "xxxx")
 	case "device":
-		return isRedaction(value) || isMasked(value) || value == withheldMAC
+		return isRedaction(value) || isMasked(value) || isCommonDeviceID(value)
 	}
 	return isRedaction(value) || isMasked(value)
 }
@@ -75,8 +75,15 @@ func dropCarrierMark(number string) string {
 	return number
 }
 
-// withheldMAC is the hardware address that iOS and Android report for every device.
-const withheldMAC = "02:00:00:00:00:00"
+// isCommonDeviceID recognises the ids that many devices report.
+func isCommonDeviceID(value string) bool {
+	const (
+		withheldMAC     = "02:00:00:00:00:00" // from iOS and Android
+		sharedAndroidID = "9774d56d682e549c"  // from a fault in Android 2.2
+		maxUUID         = "ffffffff-ffff-ffff-ffff-ffffffffffff"
+	)
+	return value == withheldMAC || value == sharedAndroidID || strings.EqualFold(value, maxUUID)
+}
 
 // These sets hold words as [document.FoldName] writes them.
 var (
@@ -92,9 +99,9 @@ var (
 	// These identify nobody in any domain.
 	standInMailboxes = newPhraseSet("deleted|deleted user|deleted customer|redacted|removed|anonymized|anonymised|" +
 		"anonymous|guest|unknown|none|null|undefined|n/a|no email|no e mail|no mail|not provided|not available|" +
-		"declined|refused|placeholder|dummy|xxx|xxxx|xxxxx")
+		"declined|refused|placeholder|dummy|xxx|xxxx|xxxxx|withheld|hidden|masked|invalid|erased|gdpr deleted")
 	// These identify nobody in a domain for examples, such as example.com.
-	sampleMailboxes = newWordSet("test|user|customer|email|example")
+	sampleMailboxes = newWordSet("test|user|customer|email|example|nobody")
 	// These identify nobody if both the mailbox and the domain's name are among them, as in no@email.com.
 	standInHalves = newWordSet("no|na|none|null|test|email|noemail|nomail|guest|x|xx")
 )
@@ -174,7 +181,7 @@ func isTruncatedPhone(value string) bool {
 // isDummyPhone recognises what people type into a required field: a country code alone, one digit repeated, or the
 // digits in order.
 func isDummyPhone(value string) bool {
-	const nationalDigits, mostDigits, leastDigits = 10, 15, 7
+	const nationalDigits, mostDigits, leastDigits, leastTyped = 10, 15, 7, 4
 	digits := make([]byte, 0, mostDigits)
 	for _, c := range []byte(value) {
 		if c < '0' || c > '9' {
@@ -191,7 +198,8 @@ func isDummyPhone(value string) bool {
 	case isInternational && strings.Trim(national, "0") == "":
 		return !strings.ContainsFunc(value, unicode.IsLetter)
 	case len(number) < leastDigits:
-		return false
+		return len(number) >= leastTyped && len(number) == len(value) &&
+			(isRepeated(number) || strings.HasPrefix("123456", number))
 	}
 	last := number[max(0, len(number)-nationalDigits):]
 	isDummy := isPattern(national) || isInternational && isPattern(strings.TrimPrefix(national, "0")) ||

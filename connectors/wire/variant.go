@@ -265,10 +265,16 @@ func (tx *txn) listVariants(ids []event.Identifier, wanted reach) (found []event
 // listPseudonyms returns the pseudonyms that a value may be stored under, some of them twice.
 func (r *reader) listPseudonyms(typ, typed string, wanted reach) (pseudonyms []string) {
 	p := r.privacy
+	// A withdrawal would store a customer under each former pseudonym. An erasure stores only a marker.
+	skipsFormer := wanted != withGuesses && r.isNewCluster()
 	var spellings []string
 	for _, region := range []string{p.region, ""} {
-		spellings = append(spellings, normaliseIdentifier(typ, respellContact(typ, typed, region), region),
-			normaliseIdentifier(typ, typed, region))
+		if !skipsFormer || reviseIdentifier(typ, typed, region) == "" {
+			spellings = append(spellings, normaliseIdentifier(typ, respellContact(typ, typed, region), region))
+		}
+		if !skipsFormer {
+			spellings = append(spellings, normaliseIdentifier(typ, typed, region))
+		}
 	}
 	revised := reviseIdentifier(typ, typed, p.region)
 	if revised != "" && r.revisesIdentifiers() {

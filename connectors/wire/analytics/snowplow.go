@@ -207,7 +207,11 @@ func readSnowplowEntities(root document.Loose) (s snowplowEntities, unreadable s
 		}
 		for _, entity := range cmp.Or(wrapper.FindMember("data"), wrapper).ListItems() {
 			schema, _, _ := strings.Cut(strings.TrimPrefix(entity.FindText("schema"), "iglu:"), "/jsonschema/")
-			add(schema, entity.FindMember("data"))
+			data, ok := parseEmbedded(entity.FindMember("data"))
+			if !ok && entity.FindText("data") != "" && slices.Contains(snowplowSchemas, foldSchema(schema)) {
+				unreadable = name
+			}
+			add(schema, data)
 		}
 	}
 	for name, data := range root.AllChildren { // the SDKs put the schema into the member's name
@@ -263,7 +267,7 @@ func parseEmbedded(v document.Loose) (document.Loose, bool) {
 		text = []byte(v.AsText())
 	}
 	if doc := new(document.Document); doc.ParseJSON(text) {
-		return doc.LooseAt(0), true
+		return parseEmbedded(doc.LooseAt(0)) // an export may have encoded the text again
 	}
 	return document.Loose{}, false
 }

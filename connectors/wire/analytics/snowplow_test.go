@@ -45,18 +45,24 @@ func TestSnowplow(t *testing.T) {
 func TestSnowplowLinksItsUser(t *testing.T) {
 	const linked = "identity.linked together cookie account"
 	const user = `"e":"pv","contexts_com_snowplowanalytics_snowplow_ecommerce_user_1":`
+	const entity = `"e":"pv","contexts":{"data":[{"schema":` +
+		`"iglu:com.snowplowanalytics.snowplow.ecommerce/user/jsonschema/1-0-0","data":`
 	d := newDecoder(t)
 	for members, want := range map[string]string{
-		`"e":"pv","uid":"u"`:          linked,
-		`"e":"pp","uid":"u"`:          linked,
-		`"e":"se","uid":"u"`:          linked,
-		`"e":"tr","uid":"u"`:          linked,
-		`"e":"pv","uid":"null"`:       "ignored page_view",
-		`"e":"pv","uid":"1.2E+11"`:    "ignored page_view",
-		`"e":"pv","contexts_x_1":"{"`: "ignored page_view",
-		user + `["{\"id\":\"u\"}"]`:   linked,
-		user + `"null"`:               "ignored page_view",
-		user + `"[{"`:                 "malformed_json comsnowplowanalyticssnowplowecommerceuser page_view",
+		entity + `"{\"id\":\"u\"}"}]}`:          linked,
+		entity + `""}]}`:                        "ignored page_view",
+		entity + `"{"}]}`:                       "malformed_json contexts page_view",
+		user + `"\"[{\\\"id\\\":\\\"u\\\"}]\""`: linked,
+		`"e":"pv","uid":"u"`:                    linked,
+		`"e":"pp","uid":"u"`:                    linked,
+		`"e":"se","uid":"u"`:                    linked,
+		`"e":"tr","uid":"u"`:                    linked,
+		`"e":"pv","uid":"null"`:                 "ignored page_view",
+		`"e":"pv","uid":"1.2E+11"`:              "ignored page_view",
+		`"e":"pv","contexts_x_1":"{"`:           "ignored page_view",
+		user + `["{\"id\":\"u\"}"]`:             linked,
+		user + `"null"`:                         "ignored page_view",
+		user + `"[{"`:                           "malformed_json comsnowplowanalyticssnowplowecommerceuser page_view",
 	} {
 		if got := summariseCall(t, d, `{"eid":"m-1","duid":"a-1","dtm":1795251600500,`+members+`}`); got != want {
 			t.Errorf("%s = %s; want %s", members, got, want)
