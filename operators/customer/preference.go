@@ -87,6 +87,9 @@ func (pr *preferenceRecorder) recordWithdrawal(m Member, e *event.MemberUpdated)
 		}
 	}
 	pr.recordConsent(e.Identifier, m, &x, e.Route)
+	if e.Route != nil && !e.Route.IsRepeat {
+		pr.guard.crossLaterSplits(e.Identifier, &x)
+	}
 }
 
 // withdrawForSkipped sends a withdrawal to the users of the event's other identifiers. A subject with a history of its

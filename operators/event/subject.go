@@ -8,7 +8,7 @@ type SubjectRoute struct {
 	Brand       string   `v:"brand"`         // the brand that sent the event, if any
 	NextDoubt   int64    `v:"next_doubt"`    // the doubt about the first of Others; 0 if unknown
 	KeptByOrder bool     `v:"kept_by_order"` // see [ActivityRecorded]
-	IsRepeat    bool     `v:"repeat"`        // the fact was recorded before, under an identifier that is now shared
+	IsRepeat    bool     `v:"repeat"`        // a fact that a shared identifier had, or a withdrawal that crossed a split
 	Visitors    []string `v:"visitors"`      // if the fact is only evidence of a visit: all keys that it names
 	NextAccount string   `v:"next_account"`  // with NextDoubt: the only account that is linked with the first of Others
 	Accounts    []string `v:"accounts"`      // of the last of Others, a household's identifier that is the fallback

@@ -25,8 +25,9 @@ const (
 func (g *Guards) HasDevice(l *Link) bool { return g.rankEnds(l) == rankDevice }
 
 // joinsHousehold reports whether a link between two members would join two email addresses by nothing more than a
-// device, or an unverified phone number or card. That is allowed for a guest's second address. But the address is more
-// often somebody else's if an account is involved, or if both sides have a phone number too.
+// device, phone number or card. That is allowed for a guest's second address. But the address may well be somebody
+// else's if an account is involved, or if both sides have a phone number too. That one side has verified the number
+// does not show that the other side is the same person.
 func (f *forest) joinsHousehold(a, b int, l *Link) bool {
 	x, y := &f.nodes[f.findRoot(a)].tree, &f.nodes[f.findRoot(b)].tree
 	if x != y && l.isReassignment() { // it passes to one user, and must not join them all
@@ -38,12 +39,8 @@ func (f *forest) joinsHousehold(a, b int, l *Link) bool {
 	switch rank := f.guards.rankEnds(l); {
 	case rank == rankAccount, l.Evidence.Rule == RuleMatched:
 		return false
-	case rank == rankContact && !f.mayBeBorrowed(a) && !f.mayBeBorrowed(b):
+	case rank == rankContact && !IsBorrowable(l.A) && !IsBorrowable(l.B):
 		return false
 	}
 	return x.known || y.known || x.hasPhone && y.hasPhone
-}
-
-func (f *forest) mayBeBorrowed(member int) bool {
-	return IsBorrowable(f.nodes[member].Key) && !f.nodes[member].isVerified
 }

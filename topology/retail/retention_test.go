@@ -266,3 +266,29 @@ func TestRetentionKeepsLaptopContested(t *testing.T) {
 		s.requireProfiles("after the erasure of the laptop", "loyalty:ann", "loyalty:bob")
 	})
 }
+
+// A withdrawal keeps an expired customer, who must still be told from the erased one whom a split set apart.
+func TestRetentionKeepsSplitFromErasedCustomer(t *testing.T) {
+	inRetentionShops(t, func(t *testing.T, s retentionShop) {
+		const both = "account:bob email:ann"
+		send := func(eventType string) {
+			s.sendAs(both, eventType, `"identifiers":$customer`)
+			s.wait(2 * state.Second)
+		}
+		s.click(both)
+		s.wait(state.Second)
+		send("identity.split")
+		s.click("email:ann")
+		s.consent("email:ann", false)
+		send("subject.erased")
+		s.setPeriods(state.Day, state.Day)
+		s.wait(3 * state.Day)
+		if v := s.findCustomer("email:ann"); v == nil || len(v.Timeline) > 0 {
+			t.Fatalf("Ann after her retention period = %+v; want only her withdrawal", v)
+		}
+		send("subject.erased")
+		if s.findCustomer("email:ann") == nil {
+			t.Error("Bob's repeated request has erased Ann")
+		}
+	})
+}

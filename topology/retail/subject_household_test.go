@@ -136,6 +136,31 @@ func TestHouseholdActivityFollowsOwnIdentifier(t *testing.T) {
 	})
 }
 
+// A phone number that gains users slowly never becomes shared.
+func TestPhoneWithManyAccounts(t *testing.T) {
+	inSubjectShops(t, "limits are counted", func(s *subjectShop) {
+		addAccounts := func(from, to int) {
+			for i := from; i < to; i++ {
+				s.link(fmt.Sprintf("account:%02d phone:office payment_token:%02d", i, i))
+				s.tellAll("clock +5d")
+			}
+		}
+		addAccounts(0, 32)
+		s.order("O1", "phone:office payment_token:31")
+		s.expectPurchases("account:31", "order.placed O1")
+		if n := s.Forgotten["household_accounts"]; n != 0 {
+			s.t.Errorf("%d events are counted as beyond the limit of accounts; want none", n)
+		}
+		addAccounts(32, 33)
+		s.order("O2", "phone:office payment_token:32")
+		s.erase("phone:office")
+		if s.Forgotten["household_accounts"] == 0 || s.Forgotten["other_users"] != 32-16 {
+			s.t.Errorf("forgotten = %v; want household_accounts, and 16 other_users", s.Forgotten)
+		}
+		s.expectPurchases("account:31", "order.placed O1")
+	})
+}
+
 func TestVerifiedContactOfAnotherUser(t *testing.T) {
 	inSubjectShops(t, "a verified landline is contested", func(s *subjectShop) {
 		s.logIn("account:ann phone:home")
@@ -179,6 +204,14 @@ func TestOwnersErasureSparesOtherUsers(t *testing.T) {
 		s.expectMarketing("email:carl", true)
 		s.consent("phone:home", false)
 		s.expectMarketing("email:carl", false)
+	})
+	inSubjectShops(t, "a guest with the owner's authenticated number", func(s *subjectShop) {
+		s.logIn("account:ann email:ann phone:home")
+		s.order("O1", "email:carl phone:home")
+		s.erase("account:ann")
+		s.tellAll("clock +2s")
+		s.order("O2", "email:carl phone:home")
+		s.expectPurchases("email:carl", "order.placed O1", "order.placed O2")
 	})
 	inSubjectShops(t, "an opt-out on the laptop", func(s *subjectShop) {
 		s.addHousehold()

@@ -3,6 +3,10 @@ package retail_test
 import (
 	"fmt"
 	"testing"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/state"
 )
 
 // Purchases from before and after an identifier became shared reach their buyers, and so does what follows them.
@@ -67,11 +71,15 @@ func TestSecondAddressNeedsEvidence(t *testing.T) {
 		s.link("account:ann phone:home")
 		s.order("O1", "email:bob cookie:laptop")
 		s.order("O2", "email:bob phone:home")
-		s.order("O3", "email:relay phone:ann")
+		s.order("O3", "email:carl phone:ann") // Ann has authenticated the number, but Carl has not
 		s.order("O4", "email:work account:ann")
 		s.expectCustomer("email:bob", "email:bob")
 		s.expectPurchases("email:bob", "order.placed O1", "order.placed O2")
-		s.expectPurchases("account:ann", "order.placed O3", "order.placed O4")
+		s.expectPurchases("email:carl", "order.placed O3")
+		s.consent("email:carl", true)
+		s.expectMarketing("account:ann", false)
+		s.erase("email:carl")
+		s.expectPurchases("account:ann", "order.placed O4")
 	})
 }
 
@@ -248,5 +256,70 @@ func TestSplitSeparatesIndirectLinks(t *testing.T) {
 		s.logIn("email:ann cookie:lent")
 		s.split("account:ann cookie:lent")
 		s.expectCustomer("account:ann", "account:ann email:ann")
+	})
+}
+
+// With several groups, a split can also overtake a withdrawal that was sent just before it.
+func TestLateWithdrawalCrossesSplit(t *testing.T) {
+	withdrawAt := func(s *subjectShop, who string, at state.Time) {
+		e := &event.ConsentChanged{Identifiers: parseIdentifiers(who), Purpose: "marketing"}
+		s.readEffects(s.Rig.Tell("consent.changed", e, operatortest.Envelope{Time: at}))
+	}
+	for _, devices := range []int{0, 60} { // a small home and a large one
+		inSubjectShops(t, fmt.Sprint("three guests with ", devices, " devices"), func(s *subjectShop) {
+			for _, name := range []string{"ann", "bob", "carl"} {
+				s.link("email:" + name + " cookie:laptop")
+			}
+			s.link("email:bob weibo:bob")
+			for i := range devices {
+				s.link(fmt.Sprint("email:ann payment_token:", i))
+			}
+			s.consent("email:ann", true)
+			s.consent("email:carl", true)
+			beforeSplits := s.Now()
+			s.split("email:ann email:bob")
+			s.split("email:ann email:carl")
+			s.split("email:bob email:carl")
+			s.tellAll("clock +5s")
+			s.consent("weibo:bob", false)
+			s.expectMarketing("email:ann", true)
+			withdrawAt(s, "weibo:bob", beforeSplits)
+			s.tellAll("clock +5s")
+			s.expectMarketing("email:ann", false)
+			s.expectMarketing("email:carl", false)
+			s.consent("email:ann", true)
+			s.expectMarketing("email:ann", true)
+		})
+	}
+	for _, withdrawer := range []string{"email:ann", "email:bob"} {
+		inSubjectShops(t, "a split from the laptop, and a withdrawal by "+withdrawer, func(s *subjectShop) {
+			s.link("email:ann cookie:laptop")
+			s.link("email:bob cookie:laptop")
+			s.consent("email:ann", true)
+			s.consent("email:bob", true)
+			beforeSplit := s.Now()
+			s.split("email:bob cookie:laptop")
+			withdrawAt(s, withdrawer, beforeSplit)
+			s.expectMarketing("email:ann", false)
+			s.expectMarketing("email:bob", false)
+		})
+	}
+	inSubjectShops(t, "a long chain of splits", func(s *subjectShop) {
+		s.consent("email:20", true)
+		beforeSplits := s.Now()
+		for i := range 20 {
+			s.split(fmt.Sprintf("email:%d email:%d", i, i+1))
+		}
+		withdrawAt(s, "email:0", beforeSplits)
+		s.expectMarketing("email:20", false)
+	})
+	inSubjectShops(t, "a phone number that changes hands", func(s *subjectShop) {
+		s.logIn("account:ann phone:reused")
+		s.consent("account:ann", true)
+		beforeSplit := s.Now()
+		s.split("account:ann phone:reused")
+		s.logIn("account:bob phone:reused")
+		withdrawAt(s, "account:bob", beforeSplit)
+		s.expectMarketing("account:ann", true)
 	})
 }
