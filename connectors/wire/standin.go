@@ -80,9 +80,9 @@ func isCommonDeviceID(value string) bool {
 	const (
 		withheldMAC     = "02:00:00:00:00:00" // from iOS and Android
 		sharedAndroidID = "9774d56d682e549c"  // from a fault in Android 2.2
-		maxUUID         = "ffffffff-ffff-ffff-ffff-ffffffffffff"
 	)
-	return value == withheldMAC || value == sharedAndroidID || strings.EqualFold(value, maxUUID)
+	isMaxUUID := len(value) >= uuidDigits && strings.Trim(value, "fF-{}") == ""
+	return value == withheldMAC || strings.EqualFold(value, sharedAndroidID) || isMaxUUID
 }
 
 // These sets hold words as [document.FoldName] writes them.

@@ -2,82 +2,69 @@ package customer
 
 import (
 	"cmp"
+	"slices"
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
 )
 
-// Both sides of a split keep the withdrawals of consent. A withdrawal that is older than a split may arrive after it,
-// so it must cross the split. The home can't tell whether the two sides ever were one customer, and assumes so.
-
-// crossing leads from one end of a split to the other.
-type crossing struct {
-	from, to string // keys of members
-	time     state.Time
-}
+// All sides of a split keep the withdrawals of consent. A withdrawal that is older than a split may arrive after it,
+// and must then reach those who were one customer before the split.
 
 // crossLaterSplits sends a withdrawal to each customer whom splits have set apart from a member's since its time.
 func (cg *consentGuard) crossLaterSplits(key string, x *event.Consent) {
-	crossings := cg.roster.listCrossings(x.Time)
-	if crossings == nil {
+	lastSplit, own := cg.roster.findLastSplit(), cg.roster.readResidents(key)
+	if lastSplit == 0 || lastSplit < x.Time || len(own) == 0 {
 		return
 	}
-	joined := cg.roster.findJoiningTimes()
-	isReached := map[string]bool{cg.roster.findLabel(key): true}
-	for queue := []string{key}; len(queue) > 0; queue = queue[1:] {
-		for _, c := range crossings[cg.roster.findLabel(queue[0])] {
-			// A laptop or a phone number may have come from the other side, and joined this customer only afterwards.
-			wasOwn := c.from == queue[0] || max(joined[c.from], joined[queue[0]]) <= c.time
-			label := cg.roster.findLabel(c.to)
-			if !wasOwn || isReached[label] {
-				continue
-			}
-			isReached[label], queue = true, append(queue, c.to)
-			cg.seek.Emit(cg.c, c.to, &event.MemberUpdated{Identifier: c.to, Consent: findWithdrawal(x),
+	cg.policies.loadGuards(cg.c)
+	guards, residents := cg.policies.guards, cg.roster.allResidents()
+	before, _ := identity.Partition(cg.roster.undoSplits(x.Time, lastSplit), asMembers(residents), guards)
+	at := slices.IndexFunc(before, func(c identity.Customer) bool { return containsSorted(c.Members, key) })
+	// As in keepWithdrawals, the closest identifier takes the withdrawal, and a bare device may be another person's.
+	residents = slices.DeleteFunc(residents, func(r resident) bool {
+		return !containsSorted(before[at].Members, r.key) ||
+			r.Consents == 0 && guards.ClassOf(r.key) == identity.ClassDevice
+	})
+	slices.SortStableFunc(residents, func(a, b resident) int {
+		return cmp.Compare(guards.ClassOf(a.key), guards.ClassOf(b.key))
+	})
+	isReached := map[string]bool{own[0].formerID: true}
+	for i := range residents {
+		if r := &residents[i]; !isReached[r.formerID] {
+			isReached[r.formerID] = true
+			cg.seek.Emit(cg.c, r.key, &event.MemberUpdated{Identifier: r.key, Consent: findWithdrawal(x),
 				Route: &event.SubjectRoute{Kind: event.RouteCopy, IsRepeat: true}})
 		}
 	}
 }
 
-// listCrossings returns the splits since a time, by the label of the customer at each end. It is nil without any.
-func (ro *roster) listCrossings(since state.Time) (byLabel map[string][]crossing) {
+// findLastSplit returns the time of the latest split that keeps two identifiers apart, or 0.
+func (ro *roster) findLastSplit() (last state.Time) {
 	if ro.large != nil && !ro.large.Irregular {
-		return nil
+		return 0
 	}
 	ro.links.Each(ro.r, "", func(_ string, l *Link) {
-		if !identity.KeepsApart(&l.Evidence) || l.Evidence.Time < since {
-			return
-		}
-		if byLabel == nil {
-			byLabel = map[string][]crossing{}
-		}
-		if a, b := ro.findLabel(l.A), ro.findLabel(l.B); a != "" && b != "" {
-			byLabel[a] = append(byLabel[a], crossing{l.A, l.B, l.Evidence.Time})
-			byLabel[b] = append(byLabel[b], crossing{l.B, l.A, l.Evidence.Time})
+		if identity.KeepsApart(&l.Evidence) {
+			last = max(last, l.Evidence.Time)
 		}
 	})
-	return byLabel
+	return last
 }
 
-// findJoiningTimes returns, by key, when each member was first linked with another member of its customer.
-func (ro *roster) findJoiningTimes() map[string]state.Time {
-	joined := map[string]state.Time{}
-	ro.links.Each(ro.r, "", func(_ string, l *Link) {
-		if identity.KeepsApart(&l.Evidence) || ro.findLabel(l.A) != ro.findLabel(l.B) {
-			return
+// undoSplits returns the links up to lastSplit, as they were without the splits since a time. A split has replaced any
+// direct link between its ends, so that link is assumed, with the strongest evidence.
+func (ro *roster) undoSplits(since, lastSplit state.Time) (links []identity.Link) {
+	ro.links.Each(ro.r, "", func(_ string, stored *Link) {
+		l := stored.asLink()
+		isSplit := identity.KeepsApart(&l.Evidence)
+		if isSplit && l.Evidence.Time >= since {
+			l.Evidence = event.LinkEvidence{Rule: identity.RuleTogether, Time: l.Evidence.Time, Authenticated: true}
 		}
-		for _, key := range [...]string{l.A, l.B} {
-			joined[key] = min(cmp.Or(joined[key], l.Since), l.Since)
+		if isSplit || stored.Since <= lastSplit {
+			links = append(links, l)
 		}
 	})
-	return joined
-}
-
-// findLabel returns [Member.Customer], or "" if the member is absent or erased.
-func (ro *roster) findLabel(key string) string {
-	if m := ro.members.Stored(ro.r, key); m != nil && !m.Erased {
-		return m.Customer
-	}
-	return ""
+	return links
 }

@@ -80,6 +80,8 @@ func TestSecondAddressNeedsEvidence(t *testing.T) {
 		s.expectMarketing("account:ann", false)
 		s.erase("email:carl")
 		s.expectPurchases("account:ann", "order.placed O4")
+		s.logIn("email:private phone:ann")
+		s.expectPurchases("email:private", "order.placed O4")
 	})
 }
 
@@ -276,10 +278,8 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 			}
 			s.consent("email:ann", true)
 			s.consent("email:carl", true)
-			beforeSplits := s.Now()
+			beforeSplits := s.Now() - 1
 			s.split("email:ann email:bob")
-			s.split("email:ann email:carl")
-			s.split("email:bob email:carl")
 			s.tellAll("clock +5s")
 			s.consent("weibo:bob", false)
 			s.expectMarketing("email:ann", true)
@@ -297,26 +297,41 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 			s.link("email:bob cookie:laptop")
 			s.consent("email:ann", true)
 			s.consent("email:bob", true)
-			beforeSplit := s.Now()
+			s.consent("account:carl", true)
+			beforeSplit := s.Now() - 1
 			s.split("email:bob cookie:laptop")
+			s.logIn("account:carl email:carl cookie:laptop")
 			withdrawAt(s, withdrawer, beforeSplit)
+			s.expectMarketing("account:carl", true)
 			s.expectMarketing("email:ann", false)
 			s.expectMarketing("email:bob", false)
 		})
 	}
-	inSubjectShops(t, "a long chain of splits", func(s *subjectShop) {
-		s.consent("email:20", true)
-		beforeSplits := s.Now()
-		for i := range 20 {
-			s.split(fmt.Sprintf("email:%d email:%d", i, i+1))
+	inSubjectShops(t, "a chain of splits", func(s *subjectShop) {
+		s.link("email:a email:b")
+		s.link("email:b email:c")
+		s.link("email:a cookie:laptop")
+		s.consent("email:c", true)
+		beforeSplits := s.Now() - 1
+		for _, pair := range []string{"email:a cookie:laptop", "email:a email:b", "email:b email:c"} {
+			s.split(pair)
 		}
-		withdrawAt(s, "email:0", beforeSplits)
-		s.expectMarketing("email:20", false)
+		s.link("email:b cookie:laptop")
+		withdrawAt(s, "email:a", beforeSplits)
+		s.expectMarketing("email:c", false)
+	})
+	inSubjectShops(t, "a household that the split does not concern", func(s *subjectShop) {
+		s.addHousehold()
+		s.consent("account:bob", true)
+		beforeSplit := s.Now() - 1
+		s.split("account:ann email:ann")
+		withdrawAt(s, "account:ann", beforeSplit)
+		s.expectMarketing("account:bob", true)
 	})
 	inSubjectShops(t, "a phone number that changes hands", func(s *subjectShop) {
 		s.logIn("account:ann phone:reused")
 		s.consent("account:ann", true)
-		beforeSplit := s.Now()
+		beforeSplit := s.Now() - 1
 		s.split("account:ann phone:reused")
 		s.logIn("account:bob phone:reused")
 		withdrawAt(s, "account:bob", beforeSplit)
