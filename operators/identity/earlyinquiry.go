@@ -1,6 +1,7 @@
 package identity
 
 import (
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -13,7 +14,10 @@ import (
 const inquiryWait = 30 * state.Second
 
 // DescribeSecond returns what a sale's inquiry must know of a buyer's second identifier, or nil if there is none.
-func DescribeSecond(ids []event.Identifier) *event.SecondIdentifier {
+func DescribeSecond(c operators.Context, ids []event.Identifier) *event.SecondIdentifier {
+	if len(ids) < 2 || c.Level() < feature.Subjects {
+		return nil
+	}
 	sorted := StrongestFirst(ids)
 	for i := 1; i < len(sorted); i++ {
 		if Compare(&sorted[0], &sorted[i]) != 0 {

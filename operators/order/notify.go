@@ -92,8 +92,8 @@ func (nt *notifier) notifyBuyer(lost []event.Line) {
 	buyer, keeps := identity.AnchorKey(who), nt.level >= feature.OrderKeepsBuyer
 	if keeps {
 		row := &BuyerKey{Key: buyer}
-		if len(who) > 1 && h.ReadExtras().Credited && nt.level >= feature.Subjects {
-			row.Second = identity.DescribeSecond(who)
+		if len(who) > 1 && h.ReadExtras().Credited {
+			row.Second = identity.DescribeSecond(nt.c, who)
 		}
 		nt.buyerKeys.Put(nt.c, "", row)
 		if msg := nt.newPurchase(&b, who); msg != nil {

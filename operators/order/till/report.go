@@ -20,10 +20,7 @@ import (
 func (o *Sales) stateSale(c operators.Context, e *event.SaleCompleted, booked []event.Line, resolved []event.ResolvedLine) {
 	buyer := identity.BuyerIdentifiers(e.Customer, e.PaymentToken)
 	s := &event.SaleStated{Time: c.EventTime(), Channel: e.Channel, Location: e.Location, Staff: e.Staff, Currency: e.Currency,
-		Buyer: identity.AnchorKey(buyer)}
-	if c.Level() >= feature.Subjects {
-		s.Second = identity.DescribeSecond(buyer)
-	}
+		Buyer: identity.AnchorKey(buyer), Second: identity.DescribeSecond(c, buyer)}
 	for i := range e.Lines {
 		if l := &e.Lines[i]; l.Quantity < 0 { // weighed goods are rounded as when they were sold
 			s.Sold -= trade.NewGoodsLine(event.ResolvedLine{Line: *l}).Amount
