@@ -201,7 +201,8 @@ func (r *inspector) checkVotes(l *Log, meta *memoryMeta) {
 	case err != nil:
 		r.Fault("log/"+metaFile, classifyOpenError(err))
 	case voted > term:
-		r.Fault("log/"+metaFile, fmt.Errorf("%w: a vote in term %d, the term is %d", ErrCorrupt, voted, term))
+		r.Fault("log/"+metaFile,
+			fmt.Errorf("%w: the last vote is in term %d, which is later than the current term %d", ErrCorrupt, voted, term))
 	case r.term > term:
 		r.Fault("log/"+metaFile, fmt.Errorf("%w: the term is %d, a record's %d", ErrCorrupt, term, r.term))
 	}

@@ -32,7 +32,7 @@ const (
 	BackupMAC     = 2 // backup manifests are authenticated; older builds treat such a manifest as corrupt
 	CaseItems     = 2 // the internal message that records a small purchase's buyer includes its items
 	ClockRewind   = 2 // log time can be set back after it followed a wrong clock
-	ClusterOrigin = 2 // a cluster marks its data in Kafka with an id that a restore or recovery does not change
+	ClusterOrigin = 2 // a cluster created at this level or later marks its Kafka data with an id that restores keep
 	CompositeKeys = 2 // a composite key may exceed the length limit of a single name
 	IdleAliases   = 2 // a merged customer's old id is deleted once it has no offers left
 	LargeHomes    = 2 // customers with many identifiers are merged, split and erased in steps

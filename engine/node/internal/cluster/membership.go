@@ -134,7 +134,8 @@ func (ms *Membership) readLatestList(ctx context.Context) (list *core.Members, e
 	if id := ms.dir.Identity(); err == nil && (list == nil || list.ClusterID != id.ClusterID) {
 		list = id.MemberList()
 		if list.Version > 0 {
-			err = fmt.Errorf("the member list is at version %d, but group 0 has no member list", list.Version)
+			err = fmt.Errorf("this node's data directory has version %d of the member list, "+
+				"but the state of group 0 has no member list", list.Version)
 		}
 	}
 	return list, err
