@@ -38,7 +38,7 @@ func TestStandIns(t *testing.T) {
 		{"email", "withheld@shop.com|gdpr-deleted@shop.com|invalid@invalid.com|hidden@hidden.com|nobody@example.com", true},
 		{"phone", "1234|12345|999999", true},
 		{"phone", "4711|123|p1234|1234a", false},
-		{"device", "FFFFFFFF-FFFF-FFFF-FFFF-FFFFFFFFFFFF|9774D56D682E549C|02:00:00:00:00:00", true},
+		{"device", "FFFFFFFF-FFFF-FFFF-FFFF-FFFFFFFFFFFF|{ffffffffffffffffffffffffffffffff}|9774D56D682E549C|02:00:00:00:00:00", true},
 		{"account", "-1|{{user_id}}|{{ dlv.id2 }}|${userId}|{user_id}|[Filtered]|XXXXXXXX", true},
 		{"account", "1|-12|x|xxx|test|filtered|xXx_ann|{e621e1f8-c36c-495a-93fc-0c247a3e6e5f}", false},
 	} {

@@ -320,6 +320,35 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 		withdrawAt(s, "email:a", beforeSplits)
 		s.expectMarketing("email:c", false)
 	})
+	inSubjectShops(t, "an address that passes to the account that it was refused to", func(s *subjectShop) {
+		s.logIn("loyalty:ann email:family")
+		s.consent("loyalty:ann", true)
+		s.logIn("loyalty:bob email:family")
+		beforeSplit := s.Now() - 1
+		s.split("loyalty:ann email:family")
+		withdrawAt(s, "email:family", beforeSplit)
+		s.expectMarketing("loyalty:ann", false)
+	})
+	inSubjectShops(t, "a repeated split", func(s *subjectShop) {
+		s.link("email:ann cookie:laptop")
+		s.link("email:bob cookie:laptop")
+		s.consent("email:ann", true)
+		beforeSplit := s.Now() - 1
+		s.split("email:bob cookie:laptop")
+		s.logIn("account:carl email:carl cookie:laptop")
+		s.split("email:bob cookie:laptop")
+		withdrawAt(s, "email:bob", beforeSplit)
+		s.expectMarketing("email:ann", false)
+	})
+	inSubjectShops(t, "a side with only a device", func(s *subjectShop) {
+		s.link("account:ann device:app")
+		beforeSplit := s.Now() - 1
+		s.split("account:ann device:app")
+		withdrawAt(s, "account:ann", beforeSplit)
+		if consents := s.view("device:app").Profile.Consents; len(consents) != 1 || consents[0].Granted {
+			s.t.Errorf("the device has the consents %+v; want the withdrawal", consents)
+		}
+	})
 	inSubjectShops(t, "a household that the split does not concern", func(s *subjectShop) {
 		s.addHousehold()
 		s.consent("account:bob", true)
