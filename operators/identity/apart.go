@@ -79,6 +79,7 @@ func (f *forest) addSeparation(l *Link) {
 		d := &f.details[ends[0]]
 		d.separations = append(d.separations, separation{ends[1], l.Evidence.Time, isPersonal})
 		d.isSplitOff = f.guards.ClassOf(f.nodes[ends[0]].Key) == ClassDevice
+		d.noteRetailerUse(f.nodes[ends[0]].Key) // the split may have replaced the retailer's only link
 	}
 }
 
