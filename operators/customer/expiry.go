@@ -84,7 +84,7 @@ func (ex *expirer) emptyMember(key string, e *identity.Expiry) {
 	if e.Kind == identity.ExpireDetails { // the customer stays, and so must all that a partition depends on
 		empty.Customer, empty.Identified, empty.ContestedSince = m.Customer, m.Identified, m.ContestedSince
 		empty.FirstSeen, empty.IsFirstIndirect, empty.FirstDirect = m.FirstSeen, m.IsFirstIndirect, m.FirstDirect
-		empty.LacksRetailerEvent, empty.WasSplitOff = m.LacksRetailerEvent, m.WasSplitOff
+		empty.LacksRetailerEvent, empty.WasSplitOff, empty.Splits = m.LacksRetailerEvent, m.WasSplitOff, m.Splits
 		empty.Consents = ex.restoreWithdrawals(key, consents)
 	}
 	ex.roster.members.Set(ex.c, key, empty)

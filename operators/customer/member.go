@@ -41,6 +41,8 @@ type Member struct {
 	LacksRetailerEvent bool `v:"lacks_retailer_event" since:"feature.Subjects" rare:"true"`
 	// WasSplitOff is set once an erasure has deleted the split that kept the member's customer apart.
 	WasSplitOff bool `v:"was_split_off" since:"feature.Subjects" rare:"true"`
+	// Splits are those that have divided the member's customer, the oldest first.
+	Splits []PastSplit `v:"splits" since:"feature.Subjects" rare:"true"`
 
 	Retention *Retention `v:"retention" since:"feature.Retention" rare:"true"`
 }
@@ -52,8 +54,8 @@ func (m *Member) MostBytes() int {
 	if a := w.Agents; a != nil {
 		n += 40 + len(a.Last.Staff) + len(a.Exclusive.Staff)
 	}
-	if m.IsFirstIndirect || m.ContestedSince != 0 || m.LacksRetailerEvent || m.WasSplitOff {
-		n += 26
+	if m.IsFirstIndirect || m.ContestedSince != 0 || m.LacksRetailerEvent || m.WasSplitOff || len(m.Splits) > 0 {
+		n += 30 + 12*len(m.Splits)
 	}
 	if m.Retention != nil {
 		n += 48

@@ -33,6 +33,9 @@ func (pt *partitioner) partitionHome(because *event.LinkEvidence) {
 	s.because, s.budget = because, maxChangesPerCall
 	parts, customers, refused := s.partitionCompleteParts()
 	s.setCustomers(customers)
+	if len(customers) != 1 {
+		pt.guard.noteSplits(s)
+	}
 	hasConsents := pt.guard.isNeeded(s.residents)
 	if hasConsents && (len(customers) != 1 || len(customers[0].Members) < len(s.residents)) {
 		pt.guard.keepWithdrawals(s, identity.Components(s.links, asMembers(s.residents)))

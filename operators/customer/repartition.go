@@ -122,6 +122,7 @@ func (pp *passPlanner) planCustomers(s *regrouping, parts []identity.Customer, l
 			pp.backlog.planTask(Task{Kind: taskRelabel, Key: r.key, Customer: s.customerOf[r.key]})
 		}
 	}
+	pp.guard.noteSplits(s)
 	var doubtful []string
 	if pp.guard.isNeeded(s.residents) {
 		pp.guard.keepWithdrawals(s, parts)

@@ -44,6 +44,8 @@ func (tr *taskRunner) runTask(t *Task) (done bool) {
 		return tr.large.NextBrand == ""
 	case taskCopyWithdrawals:
 		tr.guard.copyWithdrawals(t.Key, t.Other)
+	case taskNoteSplit:
+		tr.guard.noteSplit(t.Key, state.Time(t.Number))
 	case taskReviewConsents:
 		tr.guard.reviewConsents(t.Key)
 	case taskExpire:

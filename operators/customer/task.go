@@ -69,6 +69,7 @@ const (
 	taskKeepContested
 	taskReassign
 	taskExpire
+	taskNoteSplit
 )
 
 // mostBytes estimates a task's stored size; rows leave room for twice that.

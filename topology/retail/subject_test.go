@@ -366,4 +366,72 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 		withdrawAt(s, "account:bob", beforeSplit)
 		s.expectMarketing("account:ann", true)
 	})
+	inSubjectShops(t, "guests who register after the split", func(s *subjectShop) {
+		s.link("email:ann cookie:laptop")
+		s.link("email:bob cookie:laptop")
+		s.consent("email:ann", true)
+		beforeSplit := s.Now() - 1
+		s.split("email:bob cookie:laptop")
+		s.logIn("account:carl email:carl cookie:laptop")
+		s.logIn("account:ann email:ann")
+		s.logIn("account:bob email:bob")
+		withdrawAt(s, "email:bob", beforeSplit)
+		s.expectMarketing("email:ann", false)
+	})
+	inSubjectShops(t, "a guest whom the split does not concern", func(s *subjectShop) {
+		s.addHousehold()
+		s.order("O1", "email:carl cookie:laptop")
+		s.consent("email:carl", true)
+		beforeSplit := s.Now() - 1
+		s.split("account:ann email:ann")
+		withdrawAt(s, "account:bob", beforeSplit)
+		s.expectMarketing("email:carl", true)
+	})
+	inSubjectShops(t, "two card holders who were never one customer", func(s *subjectShop) {
+		s.logIn("loyalty:ann cookie:laptop")
+		s.logIn("loyalty:bob cookie:laptop")
+		s.consent("loyalty:bob", true)
+		beforeSplit := s.Now() - 1
+		s.split("loyalty:bob cookie:laptop")
+		withdrawAt(s, "loyalty:ann", beforeSplit)
+		s.expectMarketing("loyalty:bob", true)
+	})
+	inSubjectShops(t, "a stranger behind a brand's refused link", func(s *subjectShop) {
+		s.link("email:ann cookie:a")
+		s.link("email:bob cookie:b")
+		s.link("@north email:ann email:bob")
+		s.consent("email:bob", true)
+		beforeSplit := s.Now() - 1
+		s.split("email:ann cookie:a")
+		s.expectCustomer("email:ann", "email:ann")
+		withdrawAt(s, "email:ann", beforeSplit)
+		s.expectMarketing("email:bob", true)
+	})
+	inSubjectShops(t, "a link that is split and made again", func(s *subjectShop) {
+		s.link("email:a email:b")
+		s.link("email:b email:c")
+		s.consent("email:a", true)
+		beforeSplits := s.Now() - 1
+		s.split("email:a email:b")
+		s.split("email:b email:c")
+		s.link("email:b email:c")
+		withdrawAt(s, "email:c", beforeSplits)
+		s.expectMarketing("email:a", false)
+	})
+	inSubjectShops(t, "more splits than an identifier keeps", func(s *subjectShop) {
+		var beforeLastSplit state.Time
+		for i := range 9 {
+			pair := fmt.Sprint("account:ann weibo:", i)
+			s.link(pair)
+			s.consent(fmt.Sprint("weibo:", i), true)
+			beforeLastSplit = s.Now() - 1
+			s.split(pair)
+		}
+		withdrawAt(s, "account:ann", beforeLastSplit)
+		s.expectMarketing("weibo:7", true)
+		s.expectMarketing("weibo:8", false)
+		if n := s.Forgotten["past_splits"]; n != 1 {
+			s.t.Errorf("%d splits were dropped; want 1", n)
+		}
+	})
 }
