@@ -24,31 +24,51 @@ type PastSplit struct {
 // Beyond (forgets past_splits): The oldest split is dropped. Withdrawals that arrived before it are not affected.
 const maxPastSplits = 8
 
-// noteSplits marks the members of each customer that a regrouping divides because of a split.
+// noteSplits marks the members of each customer that a regrouping divides after a new split of one of them.
 func (cg *consentGuard) noteSplits(s *regrouping) {
-	var splitAt map[string]state.Time // by former customer; only looked up
-	for i := range s.links {
-		l := &s.links[i]
-		if !identity.KeepsApart(&l.Evidence) {
-			continue
-		}
-		if a, b := s.byKey[l.A], s.byKey[l.B]; a != nil && b != nil && a.formerID == b.formerID {
-			if splitAt == nil {
-				splitAt = map[string]state.Time{}
-			}
-			splitAt[a.formerID] = max(splitAt[a.formerID], l.Evidence.Time)
-		}
+	splitAt := s.findNewSplits()
+	if splitAt == nil {
+		return
 	}
-	for i := 0; splitAt != nil && i < len(s.residents); i++ {
+	someCustomer, isDivided := map[string]string{}, map[string]bool{} // by former customer
+	for i := range s.residents {
+		r := &s.residents[i]
+		if id, isSeen := someCustomer[r.formerID]; isSeen && id != s.customerOf[r.key] {
+			isDivided[r.formerID] = true
+		}
+		someCustomer[r.formerID] = s.customerOf[r.key]
+	}
+	for i := range s.residents {
 		r := &s.residents[i]
 		switch at := splitAt[r.formerID]; {
-		case at == 0 || slices.Contains(r.Splits, PastSplit{at}):
+		case at == 0 || !isDivided[r.formerID] || slices.Contains(r.Splits, PastSplit{at}):
 		case cg.large != nil:
 			cg.backlog.planTask(Task{Kind: taskNoteSplit, Key: r.key, Number: int64(at)})
 		default:
 			cg.noteSplit(r.key, at)
 		}
 	}
+}
+
+// findNewSplits returns by former customer the time of a split that names a member who has not noted it, or nil. One
+// pass of a large home can apply several splits. The latest then counts, which errs towards opting out.
+func (s *regrouping) findNewSplits() (splitAt map[string]state.Time) {
+	for i := range s.links {
+		l := &s.links[i]
+		if !identity.KeepsApart(&l.Evidence) {
+			continue
+		}
+		for _, r := range [...]*resident{s.byKey[l.A], s.byKey[l.B]} {
+			if r == nil || slices.Contains(r.Splits, PastSplit{l.Evidence.Time}) {
+				continue
+			}
+			if splitAt == nil {
+				splitAt = map[string]state.Time{}
+			}
+			splitAt[r.formerID] = max(splitAt[r.formerID], l.Evidence.Time)
+		}
+	}
+	return splitAt
 }
 
 func (cg *consentGuard) noteSplit(key string, at state.Time) {

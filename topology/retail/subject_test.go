@@ -418,6 +418,26 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 		withdrawAt(s, "email:c", beforeSplits)
 		s.expectMarketing("email:a", false)
 	})
+	inSubjectShops(t, "an account that joins one side later", func(s *subjectShop) {
+		s.link("email:a cookie:laptop")
+		s.link("email:x cookie:laptop")
+		s.consent("email:x", true)
+		beforeSplit := s.Now() - 1
+		s.split("email:a email:x cookie:laptop")
+		s.logIn("account:n email:a")
+		s.link("account:n cookie:laptop")
+		s.link("account:n cookie:tablet")
+		withdrawAt(s, "account:n", beforeSplit)
+		s.expectMarketing("email:x", true)
+	})
+	inSubjectShops(t, "a split that undoes a brand's merge", func(s *subjectShop) {
+		s.link("@north email:a email:b")
+		s.consent("email:b", true)
+		beforeSplit := s.Now() - 1
+		s.split("email:a cookie:x")
+		withdrawAt(s, "email:a", beforeSplit)
+		s.expectMarketing("email:b", false)
+	})
 	inSubjectShops(t, "more splits than an identifier keeps", func(s *subjectShop) {
 		var beforeLastSplit state.Time
 		for i := range 9 {
