@@ -73,7 +73,7 @@ func (s *regrouping) findNewSplits() (splitAt map[string]state.Time) {
 
 func (cg *consentGuard) noteSplit(key string, at state.Time) {
 	m, _ := cg.roster.members.Get(cg.c, key)
-	m.Splits = slices.Insert(slices.Clone(m.Splits), m.countSplitsBefore(at), PastSplit{at})
+	m.Splits = slices.Insert(slices.Clone(m.Splits), m.countSplitsUntil(at), PastSplit{at})
 	if len(m.Splits) > maxPastSplits {
 		m.Splits = m.Splits[1:]
 		operators.CountForgotten(cg.c, "past_splits", 1)
@@ -81,21 +81,21 @@ func (cg *consentGuard) noteSplit(key string, at state.Time) {
 	cg.roster.members.Set(cg.c, key, m)
 }
 
-func (m *Member) countSplitsBefore(t state.Time) (n int) {
-	for n < len(m.Splits) && m.Splits[n].Time < t {
+func (m *Member) countSplitsUntil(t state.Time) (n int) {
+	for n < len(m.Splits) && m.Splits[n].Time <= t {
 		n++
 	}
 	return n
 }
 
-// crossLaterSplits sends a withdrawal to those who were one customer with a member until a split that is not older
-// than the withdrawal. Each of their personal members gets a copy, in case a further split is under way.
+// crossLaterSplits sends a withdrawal to those who were one customer with a member until a split that is later than
+// the withdrawal. Each of their personal members gets a copy, in case a further split is under way.
 func (cg *consentGuard) crossLaterSplits(key string, x *event.Consent) {
 	m := cg.roster.members.Stored(cg.c, key)
 	if m == nil { // the withdrawal has made its home regroup, and the member has moved
 		return
 	}
-	later := m.Splits[m.countSplitsBefore(x.Time):]
+	later := m.Splits[m.countSplitsUntil(x.Time):]
 	if len(later) == 0 {
 		return
 	}
