@@ -33,7 +33,7 @@ func (pt *partitioner) partitionHome(because *event.LinkEvidence) {
 	s.because, s.budget = because, maxChangesPerCall
 	parts, customers, refused := s.partitionCompleteParts()
 	s.setCustomers(customers)
-	if len(customers) != 1 {
+	if len(customers) != 1 { // a split links its sides, so they are in one part, and wait together
 		pt.guard.noteSplits(s)
 	}
 	hasConsents := pt.guard.isNeeded(s.residents)

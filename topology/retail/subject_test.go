@@ -2,6 +2,7 @@ package retail_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"testing"
 
 	"anabranch.dev/operators/event"
@@ -439,19 +440,55 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 		s.expectMarketing("email:b", false)
 	})
 	inSubjectShops(t, "more splits than an identifier keeps", func(s *subjectShop) {
-		var beforeLastSplit state.Time
-		for i := range 9 {
+		var beforeSplit [9]state.Time
+		for i := range beforeSplit {
 			pair := fmt.Sprint("account:ann weibo:", i)
 			s.link(pair)
 			s.consent(fmt.Sprint("weibo:", i), true)
-			beforeLastSplit = s.Now() - 1
+			beforeSplit[i] = s.Now() - 1
 			s.split(pair)
 		}
-		withdrawAt(s, "account:ann", beforeLastSplit)
+		withdrawAt(s, "account:ann", beforeSplit[8])
 		s.expectMarketing("weibo:7", true)
 		s.expectMarketing("weibo:8", false)
 		if n := s.Forgotten["past_splits"]; n != 1 {
 			s.t.Errorf("%d splits were dropped; want 1", n)
 		}
+		e := &event.ConsentChanged{Identifiers: parseIdentifiers("account:ann"), Purpose: "profiling"}
+		s.readEffects(s.Rig.Tell("consent.changed", e, operatortest.Envelope{Time: beforeSplit[0]}))
+		for key, want := range map[string]int{"weibo:0": 1, "weibo:1": 2} { // only the oldest split is dropped
+			if consents := s.view(key).Profile.Consents; len(consents) != want {
+				s.t.Errorf("%s has the consents %+v; want %d", key, consents, want)
+			}
+		}
 	})
+	for seed := range uint64(12) {
+		inSubjectShops(t, fmt.Sprint("a split while both sides gain identifiers, seed ", seed), func(s *subjectShop) {
+			s.link("email:ann cookie:laptop")
+			s.link("email:bob cookie:laptop")
+			s.consent("email:ann", true)
+			beforeSplit, random := s.Now()-1, rand.New(rand.NewPCG(seed, 1))
+			deliver := func() bool {
+				effects, hasDelivered, err := s.Rig.Deliver(random.IntN)
+				s.readEffects(effects, err)
+				return hasDelivered
+			}
+			s.Rig.Slow(true)
+			for _, step := range random.Perm(3) {
+				if step == 2 {
+					s.split("email:ann email:bob")
+				} else {
+					s.link(fmt.Sprintf("email:%s cookie:%d-%d", []string{"ann", "bob"}[step], seed, step))
+				}
+				for range random.IntN(4) {
+					deliver()
+				}
+			}
+			for deliver() {
+			}
+			s.Rig.Slow(false)
+			withdrawAt(s, "email:bob", beforeSplit)
+			s.expectMarketing("email:ann", false)
+		})
+	}
 }
