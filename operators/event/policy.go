@@ -233,8 +233,8 @@ type ValuePolicy struct {
 	// A margin that stops customers from switching back and forth between tiers, from 0 to below 1. With 0.1, a
 	// customer loses a tier only when their value index is 10 % below the tier's threshold.
 	TierSlack state.Decimal `v:"tier_slack"`
-	// Up to 64 marketing strategies. The first entry that matches a customer applies. An empty list in an entry matches
-	// all customers.
+	// Up to 64 marketing strategies. The first entry that matches a customer applies. A customer must match each of the
+	// entry's non-empty lists.
 	Strategies []Strategy    `v:"strategies"`
 	Purchases  PurchaseModel `v:"purchases"` // the model of expected purchases (BG/NBD, with time in weeks), which `anabranch fit value` writes
 	Spend      SpendModel    `v:"spend"`     // the model of expected spend (Gamma-Gamma), which `anabranch fit value` writes

@@ -55,7 +55,7 @@ type ActionRule struct {
 	Once string `v:"once" privacy:"kept" rules:"words=action_once"`
 	// The delay before the action may be repeated within its `once` scope, up to 31 days; 0 means no repetition.
 	Again state.Time `v:"again_us"`
-	Valid state.Time `v:"valid_us"` // for how long after its trigger an offer is valid; above 0 and up to 7 days
+	Valid state.Time `v:"valid_us"` // an offer's lifetime from its trigger or delayed evaluation; above 0, up to 7 days
 	// The initial probability that a customer accepts the offer, later learned from outcomes; 0 to 1.
 	Propensity state.Decimal `v:"propensity"`
 	Context    state.Decimal `v:"context"` // a priority factor: how relevant the action is to the situation; 0 to 1
