@@ -64,8 +64,8 @@ func (l Life) ReadProgress(through map[uint16]uint64, key, value []byte) (foreig
 	}
 	switch {
 	case incarnation > l.Incarnation:
-		return false, fmt.Errorf("incarnation %d of the cluster already writes to Kafka, "+
-			"so this incarnation (%d) is obsolete and must not write", incarnation, l.Incarnation)
+		return false, fmt.Errorf("incarnation %d of the cluster, started by a later restore or recovery, has written "+
+			"to Kafka, so this node's incarnation (%d) is obsolete and must not write", incarnation, l.Incarnation)
 	case incarnation == l.Incarnation:
 		through[uint16(shard)] = max(through[uint16(shard)], number)
 	}

@@ -100,8 +100,8 @@ func (r *Runner) findJob(id string) (*keptJob, error) {
 			return k, nil
 		}
 	}
-	return nil, fmt.Errorf("%w: a backtest is available only on the node that its id begins with, "+
-		"until that node restarts or has run %d more backtests", connectors.ErrNotFound, maxKept)
+	return nil, fmt.Errorf("%w: this node has no backtest with this id; only the node whose name begins the id "+
+		"keeps a backtest, until that node restarts or has run %d more backtests", connectors.ErrNotFound, maxKept)
 }
 
 // Await returns a backtest's status when it has ended, or when ctx has. The result must not be changed.

@@ -77,7 +77,8 @@ func describeLookup(q *operators.QueryPort) (Lookup, error) {
 	}
 	switch {
 	case !lookupName.MatchString(q.Name):
-		return Lookup{}, errors.New("the name is also used as a command name: write it in lower case, such as late-parcels")
+		return Lookup{}, errors.New("the lookup's name is not valid as a command name: begin it with a letter " +
+			"and write it in lower case, using only a-z, 0-9 and _.- (for example, late-parcels)")
 	case match == nil:
 		return Lookup{}, fmt.Errorf("route %q is malformed: want /v1/, one or more words and one parameter for the key, such as /v1/depots/{depot}", path)
 	case !route.IsRateLimited(path) || strings.HasPrefix(path, epcisPath):
@@ -90,7 +91,8 @@ func describeLookup(q *operators.QueryPort) (Lookup, error) {
 	if err == nil && q.Lookup.Key != "" && match[1] != "" {
 		i := slices.IndexFunc(parameters, func(p *huma.Param) bool { return p.Name == match[1] && p.Schema.Type == huma.TypeString })
 		if i < 0 {
-			return Lookup{}, fmt.Errorf("the question struct needs a string field %s for the route's path parameter", match[1])
+			return Lookup{}, fmt.Errorf("the lookup's Go request struct needs a string field with the tag v:%q "+
+				"for the route's path parameter", match[1])
 		}
 		parameters = slices.Delete(parameters, i, i+1)
 	}
@@ -102,7 +104,8 @@ func findCollision(q *operators.QueryPort, others []Lookup, builtIn map[string]*
 	route := q.Lookup.Route
 	for _, other := range others {
 		if other.Name == q.Name {
-			return fmt.Errorf("stage %s has a lookup of the same name", other.Stage)
+			return fmt.Errorf("stage %s already declares a lookup with this name; "+
+				"rename one of the two, because lookup names must be unique across all stages", other.Stage)
 		}
 		if routesOverlap(other.Lookup.Route, route) {
 			return fmt.Errorf("route %s collides with %s of lookup %s", route, other.Lookup.Route, other.Name)
@@ -113,7 +116,7 @@ func findCollision(q *operators.QueryPort, others []Lookup, builtIn map[string]*
 			return fmt.Errorf("route %s collides with the built-in endpoint %s", route, path)
 		}
 		if get := builtIn[path].Get; get != nil && get.OperationID == "get-"+q.Name {
-			return fmt.Errorf("the built-in endpoint %s has the same name", path)
+			return fmt.Errorf("the built-in endpoint %s has the same name; rename the lookup", path)
 		}
 	}
 	return nil

@@ -99,7 +99,7 @@ func TestFaultyLookups(t *testing.T) {
 		question    state.Visitable
 		want        string
 	}{
-		{"depot", "/v1/hubs/{hub}", nil, "has a lookup of the same name"},
+		{"depot", "/v1/hubs/{hub}", nil, "already declares a lookup with this name"},
 		{"hub", "/v1/depots/{hub}", nil, "collides with /v1/depots/{depot} of lookup depot"},
 		{"hub", "/v1/dead-letters/{hub}", nil, "collides with the built-in endpoint /v1/dead-letters/redrive"},
 		{"hub", "/v1/epcis/hubs/{hub}", nil, "reserved for the built-in"},
@@ -112,11 +112,11 @@ func TestFaultyLookups(t *testing.T) {
 		{"hub", "/v1/hubs/{hub}/{bay}", nil, "malformed"},
 		{"hub", "/v1/hubs/{hub...}", nil, "malformed"},
 		{"hub", "/v1/../hubs/{hub}", nil, "malformed"},
-		{"hub", "/v1/hubs/{hub}", &listQuestion{}, "field routes of the question: a list or a struct"},
+		{"hub", "/v1/hubs/{hub}", &listQuestion{}, "declares an invalid field routes: a list or a struct"},
 		{"hub", "/v1/hubs/{hub}", &untaggedQuestion{}, `needs the tag v:"limit"`},
-		{"hub", "/v1/hubs/{hub}", &unreadableTag{}, "field limit of the question: invalid float tag 'maximum'"},
-		{"hub", "/v1/hubs/{hub}", &defaultOutOfBounds{}, `default "0": expected number >= 1`},
-		{"hub", "/v1/hubs/{hub}", &flagQuestion{}, "field output of the question: a parameter name"},
+		{"hub", "/v1/hubs/{hub}", &unreadableTag{}, "declares an invalid field limit: invalid float tag 'maximum'"},
+		{"hub", "/v1/hubs/{hub}", &defaultOutOfBounds{}, `invalid tag default:"0": expected number >= 1`},
+		{"hub", "/v1/hubs/{hub}", &flagQuestion{}, "declares an invalid field output: a parameter name"},
 	} {
 		plan := apitest.NewPlan(t)
 		declareLookup(plan, "depot", "depot", "/v1/depots/{depot}", newDepotQuestion)

@@ -37,13 +37,14 @@ func describeParameters(question state.Visitable) (parameters []*huma.Param, err
 			}
 			schema, err := describeParameter(field, written)
 			if err != nil {
-				return nil, fmt.Errorf("field %s of the question: %w", name, err)
+				return nil, fmt.Errorf("the lookup's Go request struct declares an invalid field %s: %w", name, err)
 			}
 			parameters = append(parameters, &huma.Param{Name: name, In: "query", Description: schema.Description, Explode: new(false), Schema: schema})
 		}
 	}
 	if len(visited) > 0 {
-		return nil, fmt.Errorf("field %[1]s of the question needs the tag v:%[1]q", slices.Min(slices.Collect(maps.Keys(visited))))
+		return nil, fmt.Errorf("field %[1]s of the lookup's Go request struct needs the tag v:%[1]q",
+			slices.Min(slices.Collect(maps.Keys(visited))))
 	}
 	return parameters, nil
 }
@@ -59,7 +60,8 @@ func describeParameter(field reflect.StructField, written *huma.Schema) (schema 
 	case written.Type == huma.TypeString: // also instants and bytes
 		field.Type = reflect.TypeFor[string]()
 	case written.Type != huma.TypeInteger && written.Type != huma.TypeBoolean:
-		return nil, errors.New(`a list or a struct can't be a parameter; omit the field with the tag hidden:"true"`)
+		return nil, errors.New(`a list or a struct can't be a URL parameter; ` +
+			`add the tag hidden:"true" to exclude the field from the parameters`)
 	}
 	defer func() {
 		if fault := recover(); fault != nil { // huma panics on a tag that it can't read
@@ -72,7 +74,7 @@ func describeParameter(field reflect.StructField, written *huma.Schema) (schema 
 	}
 	if text := field.Tag.Get("default"); text != "" {
 		if _, err := parseParameter(schema, text); err != nil {
-			return nil, fmt.Errorf("default %q: %w", text, err)
+			return nil, fmt.Errorf("invalid tag default:%q: %w", text, err)
 		}
 	}
 	return schema, nil

@@ -50,8 +50,9 @@ func (f *Fetcher) FindOffsets(ctx context.Context, topic string, from state.Time
 			search := timeSearch{from: from - from%state.Millisecond, credible: credible, first: o.Offset, end: end}
 			offsets[partition], err = search.readToStart(ctx, f.cfg, topic, partition)
 			if err != nil {
-				return nil, fmt.Errorf("search %s partition %d after offset %d, "+
-					"whose timestamp is far in the future (specify start offsets instead of a time): %w",
+				return nil, fmt.Errorf("can't find the offset for the start time in %s partition %d: the record at "+
+					"offset %d has a timestamp far in the future, and scanning the later records failed "+
+					"(specify start offsets instead of a time): %w",
 					topic, partition, o.Offset, err)
 			}
 		}

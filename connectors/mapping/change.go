@@ -115,7 +115,7 @@ func (d *Decoder) CheckNew(level uint64, others []connectors.Topic) error {
 	case level < feature.TableChanges && (d.transactions != "" || d.tables != nil || d.grace != defaultGrace):
 		return fmt.Errorf("mapping: transactions, tables and grace need feature level %d: run 'anabranch cluster upgrade' first", feature.TableChanges)
 	case d.transactions != "" && !hasEnds:
-		return fmt.Errorf(`mapping.transactions: no topic %q has "tables" in its mapping: `+
+		return fmt.Errorf(`mapping.transactions: topic %q is not configured, or its mapping has no "tables": `+
 			`apply the transaction topic's mapping first`, d.transactions)
 	}
 	return d.refusedIfNew

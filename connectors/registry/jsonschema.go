@@ -20,7 +20,7 @@ type jsonNode = map[string]any
 // Its content matters only if Kafka Connect wrote it, which names logical types in titles.
 type jsonSchema struct{ root jsonNode }
 
-var errInJSON = errors.New("a value does not match its JSON Schema")
+var errInJSON = errors.New("the record cannot be converted using its JSON Schema")
 
 func compileJSON(files []file) (decodeFunc, error) {
 	text := []byte(files[0].text)

@@ -112,7 +112,8 @@ func (d *download) explainMissing(ctx context.Context, refusal error) (isInConte
 	case !mayRead && !isMissing:
 		return false, explainAnswer(refusal)
 	case !mayRead && d.hasLogin && isTransient(err):
-		return false, fmt.Errorf("check whether the user may read the subject %s: %w", d.id.subject, explainAnswer(err))
+		return false, fmt.Errorf("the schema was not found, and the request that checks read access to the "+
+			"subject %s failed: %w", d.id.subject, explainAnswer(err))
 	case lacksRoute:
 		return isInContext, fmt.Errorf("%w: the registry does not support this kind of schema id", ErrSchemaUnknown)
 	case isForbidden || d.hasLogin:

@@ -157,15 +157,16 @@ func (d *fieldDeriver) deriveField(f *Field) error {
 	siblings := Field{Members: d.members[f.Owner]}
 	switch {
 	case item == reflect.TypeFor[event.Identifier]() && kind != eventtag.Identifiers:
-		return errors.New("an identifier becomes a pseudonym only in a list: use []event.Identifier")
+		return errors.New("a single event.Identifier would not be pseudonymized: use []event.Identifier")
 	case f.Class == eventtag.Description && siblings.Member("field") == nil:
-		return errors.New(`a description needs a string named "field" beside it: use []event.DescribedField`)
+		return errors.New(`a field of the privacy class description needs a string named "field" in the same struct: ` +
+			`use []event.DescribedField`)
 	}
 	// A Visit method that is written by hand may visit a field inside another, as in wire:"lines.epcs".
 	if outer, name, inside := strings.Cut(sf.Tag.Get("wire"), "."); inside {
 		host := siblings.Member(outer)
 		if host == nil {
-			return fmt.Errorf("there is no field %q", outer)
+			return fmt.Errorf("the wire tag refers to the field %q, which is not a field of the struct", outer)
 		}
 		f.Name, host.Members = name, append(slices.Clip(host.Members), f)
 	}

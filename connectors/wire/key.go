@@ -79,7 +79,8 @@ func parseSecret(text string) ([]byte, error) {
 		}
 	}
 	if len(secret) < MinKeyBytes {
-		return nil, fmt.Errorf("%w: %d bytes, want at least %d", ErrKey, len(secret), MinKeyBytes)
+		return nil, fmt.Errorf("%w: %d bytes after decoding from hexadecimal or base64, want at least %d",
+			ErrKey, len(secret), MinKeyBytes)
 	}
 	return secret, nil
 }

@@ -87,7 +87,8 @@ func deriveKind(name string, newEvent func() state.Visitable, marker reflect.Str
 	k := &kind{name: name, make: newEvent, root: &Field{Type: t, Members: d.deriveMembers(t)}}
 	for name := range strings.FieldsSeq(strings.ReplaceAll(marker.Get("requires"), ",", " ")) {
 		if !k.root.requireMember(name) {
-			d.faults = append(d.faults, fmt.Errorf("%s: it requires %q, which is not one of its fields", t, name))
+			d.faults = append(d.faults, fmt.Errorf("%s: the requires tag lists %q, which is not a field of the struct",
+				t, name))
 		}
 	}
 	for _, f := range k.root.Members {

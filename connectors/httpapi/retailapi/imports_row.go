@@ -182,8 +182,8 @@ func (r *pastRow) addOpenLines(lines []importbody.ImportLine) error {
 				units, ordered.Quantity)
 		}
 		if !valid {
-			return fmt.Errorf("line %d: specify at most %d stock pools, each with a valid name "+
-				"and a quantity above 0",
+			return fmt.Errorf("line %d: 'reserved' and 'shipped' together may have at most %d entries, each with valid "+
+				"location and pool names and a quantity above 0, and 'cancelled' must not be negative",
 				ordered.Line, maxOpenParts)
 		}
 		for _, p := range open.Reserved {

@@ -102,7 +102,7 @@ func parseCondition(text string) (c condition, err error) {
 	case strings.Contains(c.suffix, "*"):
 		return c, errors.New("a value may contain at most one *")
 	case hasArrow && c.name == "":
-		return c, errors.New("no name follows ->")
+		return c, errors.New("a location or brand must follow the arrow, as in CLAIM=VALUE -> NAME")
 	}
 	return c, nil
 }

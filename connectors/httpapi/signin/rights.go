@@ -83,7 +83,7 @@ func checkName(c condition, key string) error {
 		return fmt.Errorf("the rule does not specify what it grants: want a * that matches the %s, "+
 			"as in CLAIM=PREFIX*, or CLAIM=VALUE -> %s", what, strings.ToUpper(what))
 	case !givesName && c.name != "":
-		return errors.New("only http.oidc.locations and http.oidc.brands accept ->")
+		return errors.New("the form CLAIM=VALUE -> NAME is allowed only in http.oidc.locations and http.oidc.brands")
 	}
 	return nil
 }

@@ -84,7 +84,7 @@ func TestFaultyConfig(t *testing.T) {
 		"want CLAIM=VALUE": func(c *Config) { c.Roles["act"] = []string{"staff"} },
 		"at most one *":    func(c *Config) { c.Locations = []string{"groups=*/*"} },
 		"want a *":         func(c *Config) { c.Locations = []string{"groups=harbour"} },
-		"brands accept ->": func(c *Config) { c.AllLocations = []string{"groups=a -> harbour"} },
+		"is allowed only":  func(c *Config) { c.AllLocations = []string{"groups=a -> harbour"} },
 	} {
 		cfg := newConfig()
 		spoil(&cfg)

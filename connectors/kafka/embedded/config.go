@@ -39,7 +39,7 @@ func (c *Config) Validate() error {
 			faults = append(faults, errors.New("a topic has no name"))
 		}
 		if t.Partitions < 1 {
-			faults = append(faults, fmt.Errorf("topic %s: %d partitions", t.Name, t.Partitions))
+			faults = append(faults, fmt.Errorf("topic %s: %d partitions, want at least 1", t.Name, t.Partitions))
 		}
 		if seen[t.Name] {
 			faults = append(faults, fmt.Errorf("topic %s is listed twice", t.Name))

@@ -92,7 +92,7 @@ func readBatch(raw []byte) (b kmsg.RecordBatch, size int, err error) {
 		return b, 0, errTorn
 	}
 	if size < batchHeader {
-		return b, 0, fmt.Errorf("a batch of %d bytes", size)
+		return b, 0, fmt.Errorf("a record batch declares %d bytes, which is less than a batch header", size)
 	}
 	if crc32.Checksum(raw[21:size], castagnoli) != binary.BigEndian.Uint32(raw[17:]) {
 		err = errors.New("wrong checksum")

@@ -97,7 +97,7 @@ func (l *partitionLog) scanSegment(base int64, last bool, committed map[transact
 
 func (l *partitionLog) applyBatch(b *kmsg.RecordBatch, committed map[transaction]bool) error {
 	if b.FirstOffset < l.next {
-		return fmt.Errorf("offset %d after %d", b.FirstOffset, l.next-1)
+		return fmt.Errorf("offsets are out of order: offset %d after %d", b.FirstOffset, l.next-1)
 	}
 	l.next = b.FirstOffset + int64(b.LastOffsetDelta) + 1
 	l.epoch = b.PartitionLeaderEpoch
