@@ -36,7 +36,7 @@ var (
 	ErrNewerVersion  = errors.New("the archive was written by a newer release")
 	ErrOtherCluster  = errors.New("the archive belongs to another cluster")
 	ErrForked        = errors.New("the archived log has diverged from the cluster's log")
-	ErrNoRange       = errors.New("the archive has no recovery window")
+	ErrNoRange       = errors.New("the archive has no restorable data")
 )
 
 // IsUnusable reports whether an object was fetched, and is not what this cluster wrote.

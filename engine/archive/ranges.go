@@ -118,7 +118,7 @@ func (c *Catalog) findRange(to state.Time) (*Range, error) {
 			cause = r.Fault
 		}
 	}
-	return nil, errors.Join(fmt.Errorf("%w that includes %s; it covers only %s",
+	return nil, errors.Join(fmt.Errorf("%w for %s; it covers only %s",
 		ErrNoRange, formatMoment(to), strings.Join(ranges, ", ")), cause)
 }
 

@@ -73,7 +73,7 @@ func TestArchiveRefusals(t *testing.T) {
 			removeObject(t, store, name)
 			want, code := "a part of the archive is missing", 3
 			if kind == "manifest" {
-				want, code = "no recovery window", 1
+				want, code = "no restorable data", 1
 			}
 			wantNoBackup(t, want, n.config, "--identity", identity)
 			wantOutput(t, code, want, verify...)
@@ -117,7 +117,7 @@ func TestArchiveRefusals(t *testing.T) {
 		restoreFromArchive(t, twin.config, "--identity", identity, "--no-kafka").wantWarning(t, "Kafka was not checked")
 	})
 	t.Run("time in no range", func(t *testing.T) {
-		wantNoBackup(t, "no recovery window that includes 2020-01-01T00:00:00Z; it covers only", n.config, "--identity", identity, "--to", "2020-01-01T00:00:00Z")
+		wantNoBackup(t, "no restorable data for 2020-01-01T00:00:00Z; it covers only", n.config, "--identity", identity, "--to", "2020-01-01T00:00:00Z")
 		restoreFromArchive(t, n.config, "--identity", identity, "--to", formatNow()).wantWarning(t, "the restore stops at the end")
 	})
 	wantOutput(t, 0, "nothing is off", verify...)

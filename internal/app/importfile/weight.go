@@ -12,7 +12,8 @@ import (
 )
 
 // ErrWeighedUnknown is what [Config.ListWeighed] returns for a cluster that is too old to list them.
-var ErrWeighedUnknown = errors.New("the cluster lists its weighed products only after 'anabranch cluster upgrade'")
+var ErrWeighedUnknown = errors.New("the cluster can't report which products are sold by weight " +
+	"until 'anabranch cluster upgrade' has run")
 
 // scale turns the quantities of a table into those of events, which count weighed goods in thousandths.
 type scale struct {

@@ -171,5 +171,6 @@ func (rr *requestReader) findTariffs(name string) error {
 		}
 		names = append(names, v.Name)
 	}
-	return fmt.Errorf("cannot price the runs by the tariffs of %q; want one of %s", name, strings.Join(names, ", "))
+	return fmt.Errorf("cannot use the tariffs of %q to compare costs: the backtest has no allocation policy "+
+		"with that name; want one of %s", name, strings.Join(names, ", "))
 }

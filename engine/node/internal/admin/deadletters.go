@@ -215,7 +215,8 @@ func (dl *DeadLetters) submitAllButLast(ctx context.Context, events []operators.
 }
 
 // errSeveralEvents means that a redrive, which applies one event, would lose others.
-var errSeveralEvents = errors.New("the dead letter covers several events")
+var errSeveralEvents = errors.New("cannot redrive the dead letter: its Kafka record now decodes to several events, " +
+	"and the redrive cannot apply them all")
 
 const codeSeveralEvents = "several_events"
 

@@ -66,7 +66,8 @@ func (sn *Snapshots) TakeSnapshot(ctx context.Context) (connectors.Snapshot, err
 			return connectors.Snapshot{}, fmt.Errorf("take snapshot: %w", err)
 		}
 		if try == cutTries || ctx.Err() != nil {
-			return connectors.Snapshot{}, fmt.Errorf("take snapshot: %w: %d times in a row: %w", connectors.ErrUnavailable, try, err)
+			return connectors.Snapshot{}, fmt.Errorf("take snapshot: %w: attempt %d failed: %w",
+				connectors.ErrUnavailable, try, err)
 		}
 		sn.cfg.Log.Info("retrying the snapshot", "err", err)
 	}

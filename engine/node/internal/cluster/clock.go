@@ -16,7 +16,7 @@ import (
 // maxClockOffset is how far a leader's clock may be from the median of all members.
 const maxClockOffset = time.Second
 
-var errClockOff = errors.New("clock is off")
+var errClockOff = errors.New("this node's clock differs too much from the other nodes' clocks")
 
 // CheckClockBeforeLeading runs before a new leader first advances log time, and steps down if
 // its clock is off. It waits until every peer has been probed once. If nobody takes over, the

@@ -235,7 +235,8 @@ func (te *TopicEditor) editList(ctx context.Context, name string, edit func(old 
 	}
 }
 
-var errUpgradeFirst = errors.New("run 'anabranch cluster upgrade' first")
+var errUpgradeFirst = errors.New("the cluster's feature level is too low to change topics; " +
+	"run 'anabranch cluster upgrade' first")
 
 func editTopics(list *core.Topics, name string, edit func(old *core.Topic) (*core.Topic, error)) (*core.Topics, error) {
 	next := &core.Topics{Version: list.Version + 1, List: slices.Clone(list.List)}

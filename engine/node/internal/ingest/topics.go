@@ -120,7 +120,7 @@ func (tp *Topics) adoptNewestList(ctx context.Context) error {
 	defer cancel()
 	list, err := tp.fetchList(ctx)
 	if err != nil {
-		return fmt.Errorf("the list of topics is not known: %w", err)
+		return fmt.Errorf("cannot fetch the cluster's topic settings: %w", err)
 	}
 	tp.adoptList(list)
 	return nil

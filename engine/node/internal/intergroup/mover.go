@@ -61,7 +61,7 @@ const (
 	arrivalTimeout   = 2 * time.Second        // for the old group to hear of the arrival by lane
 )
 
-var errMoving = errors.New("not yet")
+var errMoving = errors.New("cannot copy the shard")
 
 // Run drives the moves of the groups that are led here until ctx ends.
 func (m *Mover) Run(ctx context.Context) {
@@ -149,7 +149,7 @@ func (m *Mover) copyOrCancel(ctx context.Context, g *group.Group, mv core.Move, 
 	case code == core.CodeImportOver:
 		return m.awaitGone(ctx, g, mv) // the new group has it after all
 	case code != "" && code != core.CodeImportBarred:
-		return fmt.Errorf("%w: cancel the move: %s", err, code)
+		return fmt.Errorf("%w; the request to cancel the move was rejected with %s", err, code)
 	}
 	_, err = g.SubmitControl(ctx, core.Control{Kind: core.ControlThaw, Shard: uint64(mv.Shard), Move: mv.Move})
 	return err

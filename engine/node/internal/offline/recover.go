@@ -127,7 +127,8 @@ func checkSurvivors(id *datadir.Identity, nodes []string) error {
 	list := strings.Join(datadir.MemberIDs(id.Members), ", ")
 	switch {
 	case len(unknown) > 0:
-		return fmt.Errorf("%s: not a member; the members are %s", strings.Join(unknown, ", "), list)
+		return fmt.Errorf("the list of survivors has unknown nodes: %s; the cluster's members are %s",
+			strings.Join(unknown, ", "), list)
 	case !slices.Contains(nodes, id.Node):
 		return fmt.Errorf("this data directory belongs to node %s, which is not among the survivors", id.Node)
 	case len(slices.Compact(slices.Sorted(slices.Values(nodes)))) != len(nodes):
@@ -135,7 +136,8 @@ func checkSurvivors(id *datadir.Identity, nodes []string) error {
 	case id.Layout != nil:
 		return checkSurvivingHolders(id, nodes)
 	case len(nodes) > len(id.Members)/2 && len(id.Members) > 1:
-		return fmt.Errorf("%s are a majority of %s, so no recovery is needed: start them, and nothing is lost",
+		return fmt.Errorf("the survivors (%s) are a majority of the members (%s), so no recovery is needed: "+
+			"start them, and nothing is lost",
 			strings.Join(nodes, ", "), list)
 	}
 	return nil

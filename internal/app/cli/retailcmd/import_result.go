@@ -92,7 +92,7 @@ func (r *importResult) printResult(out *ui.Output, files *importfile.Import) err
 		}
 	})
 	if err == nil && len(r.Doubts) > 0 {
-		return fmt.Errorf("nothing was imported, because the files raise %s; "+
+		return fmt.Errorf("nothing was imported, because the files are ambiguous (%s); "+
 			"follow the advice above and run the import again", ui.Plural(len(r.Doubts), "question"))
 	}
 	if err == nil && refused+len(r.Shortages) > 0 {

@@ -109,7 +109,8 @@ func weighMedia(file string) (weights []event.MediaWeight, notes []string, err e
 		return cmp.Or(cmp.Compare(b.Weight, a.Weight), cmp.Compare(a.Name, b.Name))
 	})
 	if len(weights) == 0 || weights[0].Weight == 0 {
-		return nil, nil, fmt.Errorf("%s: no path with a medium led to a purchase, so there are no weights to fit", file)
+		return nil, nil, fmt.Errorf("%s: no path with a marketing touchpoint led to a purchase, "+
+			"so there are no attribution weights to fit", file)
 	}
 	if notes = t.Notes(); rows > 2 && last == sum {
 		notes = append(notes, file+": the last row was read as a path, but is the sum of the others; if it is a total, delete it and fit again")

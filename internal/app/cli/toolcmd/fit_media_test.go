@@ -16,7 +16,7 @@ func TestWeighMedia(t *testing.T) {
 		"a,1,2\nb,3,4\nSumme,4,6\n": "if it is a total",
 		"a >> b,1,0\n":              "has a step without a name",
 		"a,1,-1\n":                  "is negative",
-		"a,0,7\n":                   "no path with a medium led to a purchase",
+		"a,0,7\n":                   "no path with a marketing touchpoint led to a purchase",
 	} {
 		file := filepath.Join(t.TempDir(), "paths.csv")
 		if err := os.WriteFile(file, []byte("path,bought,left\n"+rows), 0o600); err != nil {

@@ -104,7 +104,8 @@ func (r *replayRun) awaitSettled(ctx context.Context, ends offsets) (clusterStat
 				}
 				return s, nil
 			}
-			cause = fmt.Errorf("%d records are not applied%s, %d not delivered", unread, where, unsent)
+			cause = fmt.Errorf("%d input records are not applied%s, and %d output records or messages between groups "+
+				"are not delivered", unread, where, unsent)
 		}
 		if time.Since(progressed) > r.flags.stall {
 			return s, fmt.Errorf("the events are in Kafka, but the cluster has made no progress for %s: %w; "+

@@ -42,7 +42,8 @@ not in the file. See docs/guides/existing-topics.md.`,
 			settings := clusterapi.TopicSettings{Input: t.Input, Start: t.Start, Mapping: json.RawMessage(t.Mapping)}
 			stored, _, err := api.Call[clusterapi.TopicBody](cmd.Context(), c, api.Put(settings, "topics", t.Name))
 			if err != nil {
-				return fmt.Errorf("%s: %d of %s applied: %w", *file, i, ui.Plural(len(topics), "topic"), err)
+				return fmt.Errorf("%s: stopped at topic %s, after applying %d of %s: %w",
+					*file, t.Name, i, ui.Plural(len(topics), "topic"), err)
 			}
 			applied.Topics = append(applied.Topics, stored)
 		}
