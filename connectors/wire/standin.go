@@ -22,9 +22,9 @@ func isStandIn(typ, value string) bool {
 		return isRemark(value) || isMasked(value)
 	case "phone":
 		return isRemark(value) || isMasked(value) || isCrossedOut(dropCarrierMark(value), "xx") ||
-			isTruncatedPhone(value) || isDummyPhone(value)
+			isTruncatedPhone(value) || isDummyPhone(value) || isDummyWithExtension(value)
 	case "card", "loyalty", "payment_token":
-		return isRedaction(value) || isMasked(value) || isCrossedOut(value, "xxxx")
+		return isRedaction(value) || isMasked(value) || isCrossedOut(value, "xxxx") || isDummyCard(value)
 	case "device":
 		return isRedaction(value) || isMasked(value) || isCommonDeviceID(value)
 	}
@@ -88,7 +88,8 @@ func isCommonDeviceID(value string) bool {
 // These sets hold words as [document.FoldName] writes them.
 var (
 	redactions = newWordSet("invalidrequest|anonymized|anonymised|withheld|unavailable|deleteduser|deletedcustomer|" +
-		"redactedforprivacy|redactedemail|emailredacted|piiredacted")
+		"redactedforprivacy|redactedemail|emailredacted|piiredacted|notloggedin|loggedout|notsignedin|signedout|" +
+		"anonymoususer|guestuser|unknownuser|guestcheckout|walkin|walkincustomer|nocard")
 	// These could be user names, but are neither addresses nor numbers.
 	remarks = newWordSet("hidden|masked|removed|erased|private|restricted|invalid|refused|declined|noemail|nophone|" +
 		"filtered|scrubbed|unlisted|notprovided|notavailable|nonumber|placeholder|dummy|test|x|xx|xxx")
@@ -99,11 +100,12 @@ var (
 	// These identify nobody in any domain.
 	standInMailboxes = newPhraseSet("deleted|deleted user|deleted customer|redacted|removed|anonymized|anonymised|" +
 		"anonymous|guest|unknown|none|null|undefined|n/a|no email|no e mail|no mail|not provided|not available|" +
-		"declined|refused|placeholder|dummy|xxx|xxxx|xxxxx|withheld|hidden|masked|invalid|erased|gdpr deleted")
+		"declined|refused|placeholder|dummy|xxx|xxxx|xxxxx|withheld|hidden|masked|invalid|erased|gdpr deleted|" +
+		"walk in|walk in customer|keine email|keine mail|sin email|sin correo")
 	// These identify nobody in a domain for examples, such as example.com.
 	sampleMailboxes = newWordSet("test|user|customer|email|example|nobody")
 	// These identify nobody if both the mailbox and the domain's name are among them, as in no@email.com.
-	standInHalves = newWordSet("no|na|none|null|test|email|noemail|nomail|guest|x|xx")
+	standInHalves = newWordSet("no|na|none|null|keine|test|email|noemail|nomail|guest|x|xx")
 )
 
 // newPhraseSet has each phrase with and without its spaces.
@@ -172,6 +174,8 @@ func isTruncatedPhone(value string) bool {
 	switch {
 	case strings.Contains(value, "??"), strings.Contains(value, "？？"), strings.Contains(value, "..."):
 		return countRunes(value, unicode.IsDigit) < nationalDigits // a wrong encoding puts these beside whole numbers
+	case first == '*':
+		return countRunes(value, unicode.IsDigit) <= lastDigits
 	case unicode.IsLetter(first):
 		return isProse(value) && countRunes(value, unicode.IsDigit) <= lastDigits
 	}
@@ -205,6 +209,21 @@ func isDummyPhone(value string) bool {
 	isDummy := isPattern(national) || isInternational && isPattern(strings.TrimPrefix(national, "0")) ||
 		len(number) <= nationalDigits+1 && isPattern(last) || len(number) <= nationalDigits+3 && isRepeated(last)
 	return isDummy && countRunes(value, unicode.IsLetter) <= len("tel") // a hash has letters
+}
+
+// isDummyWithExtension recognises a dummy number whose extension is a dummy too, as in "999-999-9999 ext. 0".
+func isDummyWithExtension(value string) bool {
+	if !strings.ContainsAny(value, "xX") {
+		return false
+	}
+	number, extension := splitExtension(value, "")
+	return extension != "" && isRepeated(extension) && isDummyPhone(number)
+}
+
+// isDummyCard recognises what a till records for a buyer without a card.
+func isDummyCard(value string) bool {
+	const leastNines = 8
+	return strings.EqualFold(value, "cash") || len(value) >= leastNines && strings.Trim(value, "9 -") == ""
 }
 
 // cutCountryCode returns the digits after the country code, or all of them if a number does not begin with one.

@@ -41,6 +41,14 @@ func TestStandIns(t *testing.T) {
 		{"device", "FFFFFFFF-FFFF-FFFF-FFFF-FFFFFFFFFFFF|{ffffffffffffffffffffffffffffffff}|9774D56D682E549C|02:00:00:00:00:00", true},
 		{"account", "-1|{{user_id}}|{{ dlv.id2 }}|${userId}|{user_id}|[Filtered]|XXXXXXXX", true},
 		{"account", "1|-12|x|xxx|test|filtered|xXx_ann|{e621e1f8-c36c-495a-93fc-0c247a3e6e5f}", false},
+		{"account", "not_logged_in|logged-out|Anonymous User|guest_user|WALK-IN", true},
+		{"account", "guest_user_17|walker|cash", false},
+		{"loyalty", "9999999999|9999 9999 9999|no card", true},
+		{"loyalty", "9999|9999999998|8888888888", false},
+		{"payment_token", "cash|CASH", true},
+		{"email", "walkin@store.example|walk-in@store.example|keine@email.de|sinemail@tienda.example", true},
+		{"phone", "*1234|+1 (999) 999-9999 ext. 0", true},
+		{"phone", "*31#3145550100|+1 314 555 0100 ext. 0|+1 (999) 999-9999 ext. 48213", false},
 	} {
 		for value := range strings.SplitSeq(tt.values, "|") {
 			named := listNamed(decodeNamed(t, d, grant, "cookie", "c1", tt.typ, value)[0])
