@@ -89,7 +89,7 @@ func isCommonDeviceID(value string) bool {
 var (
 	redactions = newWordSet("invalidrequest|anonymized|anonymised|withheld|unavailable|deleteduser|deletedcustomer|" +
 		"redactedforprivacy|redactedemail|emailredacted|piiredacted|notloggedin|loggedout|notsignedin|signedout|" +
-		"anonymoususer|guestuser|unknownuser|guestcheckout|walkin|walkincustomer|nocard")
+		"anonymoususer|guestuser|unknownuser|guestcheckout|walkincustomer|nocard")
 	// These could be user names, but are neither addresses nor numbers.
 	remarks = newWordSet("hidden|masked|removed|erased|private|restricted|invalid|refused|declined|noemail|nophone|" +
 		"filtered|scrubbed|unlisted|notprovided|notavailable|nonumber|placeholder|dummy|test|x|xx|xxx")
@@ -101,9 +101,11 @@ var (
 	standInMailboxes = newPhraseSet("deleted|deleted user|deleted customer|redacted|removed|anonymized|anonymised|" +
 		"anonymous|guest|unknown|none|null|undefined|n/a|no email|no e mail|no mail|not provided|not available|" +
 		"declined|refused|placeholder|dummy|xxx|xxxx|xxxxx|withheld|hidden|masked|invalid|erased|gdpr deleted|" +
-		"walk in|walk in customer|keine email|keine mail|sin email|sin correo")
+		"walk in customer|keine email|keine mail|sin email|sin correo")
 	// These identify nobody in a domain for examples, such as example.com.
 	sampleMailboxes = newWordSet("test|user|customer|email|example|nobody")
+	// These names of domains are what a till makes up.
+	storeDomains = newWordSet("store|shop|pos|customer|walkin|example")
 	// These identify nobody if both the mailbox and the domain's name are among them, as in no@email.com.
 	standInHalves = newWordSet("no|na|none|null|keine|test|email|noemail|nomail|guest|x|xx")
 )
@@ -223,7 +225,7 @@ func isDummyWithExtension(value string) bool {
 // isDummyCard recognises what a till records for a buyer without a card.
 func isDummyCard(value string) bool {
 	const leastNines = 8
-	return strings.EqualFold(value, "cash") || len(value) >= leastNines && strings.Trim(value, "9 -") == ""
+	return strings.EqualFold(value, "cash") || strings.Trim(value, "9 -") == "" && strings.Count(value, "9") >= leastNines
 }
 
 // cutCountryCode returns the digits after the country code, or all of them if a number does not begin with one.
@@ -270,7 +272,8 @@ func isStandInAddress(local, domain string) bool {
 	}
 	mailbox := strings.Trim(string(letters), " ")
 	name, _, _ := strings.Cut(domain, ".")
-	return standInMailboxes[mailbox] || standInHalves[mailbox] && standInHalves[document.FoldName(name)] ||
+	isWalkIn := mailbox == "walk in" || mailbox == "walkin" && storeDomains[document.FoldName(name)] // it is a surname too
+	return isWalkIn || standInMailboxes[mailbox] || standInHalves[mailbox] && standInHalves[document.FoldName(name)] ||
 		sampleMailboxes[mailbox] && strings.EqualFold(name, "example") ||
 		isUnattended(mailbox) && !strings.Contains(local, "+")
 }
