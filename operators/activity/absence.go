@@ -7,6 +7,8 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -36,6 +38,26 @@ func (o *Interactions) isErased(c operators.Context, at state.Time) bool {
 // isIgnored is isErased for an event that may name other identifiers too.
 func (o *Interactions) isIgnored(c operators.Context, who []event.Identifier, at state.Time) bool {
 	return o.isErased(c, at) && (c.Level() < feature.Subjects || !o.absences.Stored(c, "").Spares(c.Key(), who, at))
+}
+
+// findDeferredSubject is [identity.Absence.FindSubject] for an event that isIgnored. An event with such a subject goes
+// on to the identifier, but leaves no row here, because the subject may be erased too.
+func (o *Interactions) findDeferredSubject(c operators.Context, who []event.Identifier, at state.Time) string {
+	if len(who) < 2 || c.Level() < feature.Subjects {
+		return ""
+	}
+	a := o.absences.Stored(c, "")
+	if a == nil || !a.Covers(at) || reference.IsStaff(c, o.StaffIndex, c.Key()) {
+		return ""
+	}
+	return a.FindSubject(identity.NewGuards(policy.Identity(c, o.Policies).Identity), who, at)
+}
+
+// passCase has the subject of a deferred event keep its receipt or service case.
+func (o *Interactions) passCase(c operators.Context, who []event.Identifier, f *event.Fact) {
+	if key := o.findDeferredSubject(c, who, f.Time); key != "" {
+		o.PassCase.Emit(c, key, &event.ActivityRecorded{Identifiers: []event.Identifier{event.IdentifierOf(key)}, Fact: *f})
+	}
 }
 
 // optIn ends the absence if an event proves who the person is, and reports whether it does. The identifier

@@ -154,8 +154,11 @@ func (o *Cases) emitFact(c operators.Context, who []event.Identifier, f *event.F
 // openReceiptCase keeps the buyer of a receipt as a case, so that their erasure reaches
 // it. Below feature.KeptInterests receipts take at most half of a person's cases, which leaves room for service.
 func (o *Interactions) openReceiptCase(c operators.Context, e *event.ActivityRecorded) error {
-	if !o.isIgnored(c, e.Identifiers, e.Fact.Time) &&
-		(o.cases.Count(c) < maxCases/2 || o.makeRoomForCase(c, o.cases, e.Fact.Case)) {
+	if o.isIgnored(c, e.Identifiers, e.Fact.Time) {
+		o.passCase(c, e.Identifiers, &e.Fact)
+		return nil
+	}
+	if o.cases.Count(c) < maxCases/2 || o.makeRoomForCase(c, o.cases, e.Fact.Case) {
 		o.cases.Set(c, e.Fact.Case, CaseRef{Time: e.Fact.Time})
 		o.CaseOpen.Emit(c, e.Fact.Case, e)
 	}

@@ -163,6 +163,8 @@ func (o *Interactions) recordServiceContact(c operators.Context, e *event.Servic
 	msg := o.emitFact(c, event.FactServiceContacted, e.Customer, f)
 	if msg != nil && e.Case != "" {
 		o.makeRoomForCase(c, o.cases, e.Case)
+	} else if e.Case != "" {
+		o.passCase(c, e.Customer, &event.Fact{Case: e.Case, Time: c.EventTime()})
 	}
 	if policy.Service(c, o.Policies).Service.Enabled {
 		o.routeContact(c, e, f, msg != nil)
@@ -262,6 +264,9 @@ func (o *Interactions) recordOrder(c operators.Context, e *event.OrderDecided) e
 	}
 	o.emitVisitEvidence(c, msg)
 	switch key := event.OrderKey(e.Order); {
+	case msg == nil && len(e.Lines)+len(e.Failed) > 0 &&
+		o.findDeferredSubject(c, identity.BuyerIdentifiers(e.Customer, e.PaymentToken), e.Time) != "":
+		// The subject takes the order over, or makes it forget its buyer.
 	case e.KeepsBuyer && msg == nil:
 		o.ForgetBuyer.Emit(c, e.Order, &event.BuyerForgotten{Erased: true})
 	case e.KeepsBuyer && c.Level() >= feature.ErasedBuyers && !identity.CanStore(msg.Identifiers):
@@ -296,18 +301,21 @@ const fewItems = 4
 // emitLines emits a fact about lines, in parts if they are many. It returns the last part,
 // possibly without items, or nil. kept is [event.ActivityRecorded.KeptByOrder].
 func (o *Interactions) emitLines(c operators.Context, kind string, who []event.Identifier, lines []event.Line, f event.Fact, kept bool) (msg *event.ActivityRecorded) {
-	id := cmp.Or(f.ID, c.Cause().ID)
+	id, isDeferred := cmp.Or(f.ID, c.Cause().ID), false
 	for first := lines; len(lines) > 0; {
 		part := f
 		if part.ID = id; len(lines) < len(first) {
 			part.ID += "/" + strconv.FormatInt(lines[0].Line, 10)
 		}
 		lines = lines[o.fillItems(c, &part, lines):]
-		if msg = o.newMessage(c, kind, who, &part); msg == nil {
+		if msg, isDeferred = o.newMessage(c, kind, who, &part); msg == nil {
 			return nil
 		}
 		msg.KeptByOrder = kept
 		o.Activity.Emit(c, c.Key(), msg)
+	}
+	if isDeferred {
+		return nil
 	}
 	if msg != nil && (c.Level() < feature.CaseItems || len(msg.Fact.Items) > fewItems) {
 		msg = &event.ActivityRecorded{Identifiers: msg.Identifiers, Fact: msg.Fact}

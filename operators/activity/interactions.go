@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -68,6 +69,10 @@ type Interactions struct {
 	Redeem           operators.Out[event.RedemptionRequested]   `name:"redemption.forwarded" since:"feature.Coupons" shared:"true"` // to the coupon
 	CouponCampaigns  operators.Broadcast[event.Campaign]        `name:"coupon_campaigns"`
 	DeletedCampaigns operators.Broadcast[event.DeletedCampaign] `name:"deleted_campaigns"`
+
+	// To the subject of a receipt or service case whose phone number is erased.
+	PassCase   operators.Out[event.ActivityRecorded]   `name:"receipt.kept" since:"feature.Subjects" shared:"true"`
+	StaffIndex operators.Broadcast[reference.StaffRef] `name:"owners"`
 
 	Expired operators.In[identity.Expiry] `name:"identifier.expired" call:"expireSessions" since:"feature.Retention"`
 
@@ -136,20 +141,28 @@ type slabs struct {
 // emitFact completes a fact and sends it to the identifier. It returns nil if the person is
 // anonymous or erased.
 func (o *Interactions) emitFact(c operators.Context, kind string, who []event.Identifier, f event.Fact) *event.ActivityRecorded {
-	msg := o.newMessage(c, kind, who, &f)
+	msg, isDeferred := o.newMessage(c, kind, who, &f)
 	if msg != nil {
 		o.Activity.Emit(c, c.Key(), msg)
+	}
+	if isDeferred {
+		return nil
 	}
 	return msg
 }
 
-func (o *Interactions) newMessage(c operators.Context, kind string, who []event.Identifier, f *event.Fact) *event.ActivityRecorded {
+// newMessage returns nil if the fact counts for nobody. A deferred message must not be stored here; see
+// findDeferredSubject.
+func (o *Interactions) newMessage(c operators.Context, kind string, who []event.Identifier,
+	f *event.Fact) (msg *event.ActivityRecorded, isDeferred bool) {
 	f.Kind = kind
 	if f.Time == 0 { // default to the causing event
 		f.Time, f.Source = c.EventTime(), c.Cause().Source
 	}
 	if len(who) == 0 || o.isIgnored(c, who, f.Time) && !o.optIn(c, who, f.Time) {
-		return nil
+		if isDeferred = o.findDeferredSubject(c, who, f.Time) != ""; !isDeferred {
+			return nil, false
+		}
 	}
 	if f.ID == "" { // the event has no other facts
 		f.ID = c.Cause().ID
@@ -159,9 +172,9 @@ func (o *Interactions) newMessage(c operators.Context, kind string, who []event.
 			f.Brand, f.Category = cmp.Or(f.Brand, p.Brand), cmp.Or(f.Category, p.Category)
 		}
 	}
-	msg := operators.Scratch[slabs](c).messages.New()
+	msg = operators.Scratch[slabs](c).messages.New()
 	msg.Identifiers, msg.Fact = identity.StrongestFirst(who), *f
-	return msg
+	return msg, isDeferred
 }
 
 // Clicks lists the event types that count as clicks.

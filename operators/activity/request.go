@@ -14,7 +14,7 @@ func (o *Interactions) emitRequest(c operators.Context, who []event.Identifier, 
 	switch {
 	case !identity.CanStore(who):
 		o.Requests.DeliverUnnamed(c, r, event.NoCustomerAnonymous)
-	case o.isIgnored(c, who, r.Time):
+	case o.isIgnored(c, who, r.Time) && o.findDeferredSubject(c, who, r.Time) == "":
 		o.Requests.DeliverUnnamed(c, r, event.NoCustomerErased)
 	default:
 		o.Request.Emit(c, c.Key(), r)
@@ -31,7 +31,9 @@ func (o *Interactions) requestReferral(c operators.Context, e *event.CodeScanned
 		return
 	}
 	referrer := identity.AnchorKey(e.Referrer)
-	if msg := o.newMessage(c, event.FactReferred, []event.Identifier{event.IdentifierOf(referrer)}, &event.Fact{Campaign: e.Campaign}); msg != nil && referrer != c.Key() {
+	who := []event.Identifier{event.IdentifierOf(referrer)}
+	msg, _ := o.newMessage(c, event.FactReferred, who, &event.Fact{Campaign: e.Campaign}) // one identifier defers to none
+	if msg != nil && referrer != c.Key() {
 		o.Activity.Emit(c, referrer, msg)
 		o.Request.Emit(c, referrer, &event.CustomerRequest{Source: msg.Fact.Source, ID: msg.Fact.ID, Time: msg.Fact.Time, Referral: &event.Referral{Identifier: c.Key()}})
 	}

@@ -105,6 +105,8 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.CountReview.Since = feature.ProductReviews
 	o.Redeem = operators.Emits[event.RedemptionRequested](d, "redemption.forwarded")
 	o.Redeem.Since = feature.Coupons
+	o.PassCase = operators.Emits[event.ActivityRecorded](d, "receipt.kept")
+	o.PassCase.Since = feature.Subjects
 	o.Assisted = operators.On(d, operators.InputType[event.StaffAssisted](), o.recordAssistance)
 	o.Assisted.Source = &operators.Source{Topic: "interactions", Key: func(v state.Visitable) string { e := v.(*event.StaffAssisted); return PersonKey(e.Customer, e.Staff) }}
 	o.Scanned = operators.On(d, operators.InputType[event.CodeScanned](), o.recordScan)
@@ -147,6 +149,7 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.CouponCampaigns = operators.Reads[event.Campaign](d, "coupon_campaigns")
 	o.DeletedCampaigns = operators.Reads[event.DeletedCampaign](d, "deleted_campaigns")
+	o.StaffIndex = operators.Reads[reference.StaffRef](d, "owners")
 	o.Expired = operators.On(d, "identifier.expired", o.expireSessions)
 	o.Expired.Since = feature.Retention
 	o.sessions = operators.Keeps[Sessions](d, "sessions", operators.Inline(), operators.MaxRows(len(event.ChannelClasses)+1), operators.Erase("identifier"))
@@ -173,6 +176,7 @@ type InteractionsShared struct {
 	Campaigns    CampaignReporterShared
 	Rated        operators.Out[event.FeedbackGiven]
 	Redeem       operators.Out[event.RedemptionRequested]
+	PassCase     operators.Out[event.ActivityRecorded]
 }
 
 // InteractionsSharedOf returns those ports, after Declare.
@@ -185,6 +189,7 @@ func InteractionsSharedOf(o *Interactions) InteractionsShared {
 		CampaignReporterSharedOf(&o.Campaigns),
 		o.Rated,
 		o.Redeem,
+		o.PassCase,
 	}
 }
 

@@ -132,22 +132,24 @@ func (tx numberTxn) inheritErasure(ev *event.LinkEvidence) {
 func (p *Status) hasInheritedErasure() bool { return p.Erased != 0 && p.Erased == p.NumberErased }
 
 // mayBeStranger reports whether an event that an erased identifier ignores may be from somebody who was never erased.
-func (p *Status) mayBeStranger(t state.Time) bool {
-	return p.hasInheritedErasure() && !p.predatesErasure(t) && (p.Excluded == Erased || p.predatesReturn(t))
-}
+func (p *Status) mayBeStranger(t state.Time) bool { return p.hasInheritedErasure() && p.isAbsentAt(t) }
 
 // declineOffer handles a message that this identifier has not admitted. After an inherited erasure, the message's
-// other personal identifiers know better whether their person is erased. No device stands in for them.
+// other personal identifiers know better whether their person is erased. So does the subject after any erasure of
+// a phone number. No device stands in for them.
 func (tx numberTxn) declineOffer(m *event.MemberUpdated) {
-	if tx.status.mayBeStranger(timeOf(m)) {
-		isSelf := func(key string) bool { return key == tx.c.Key() }
-		if others := slices.DeleteFunc(slices.Clone(tx.guards.keepPersonal(m.Route.Others)), isSelf); len(others) > 0 {
-			m.Route.Others = others
-			tx.passOffer(m)
-			return
-		}
+	isSelf := func(key string) bool { return key == tx.c.Key() }
+	others, t := slices.DeleteFunc(slices.Clone(tx.guards.keepPersonal(m.Route.Others)), isSelf), timeOf(m)
+	switch {
+	case len(others) > 0 && tx.status.mayBeStranger(t):
+		m.Route.Others = others
+		tx.passOffer(m)
+	case len(others) > 0 && tx.defersTo(others[0], t):
+		m.Route.Others = others[:1] // if the subject is erased too, no further identifier may learn of this one
+		tx.passOffer(m)
+	default:
+		tx.releaseOrder(m)
 	}
-	tx.releaseOrder(m)
 }
 
 // Spares reports whether an event that the absence covers must still reach the identifier with this key, which passes
@@ -159,12 +161,12 @@ func (a *Absence) Spares(key string, who []event.Identifier, t state.Time) bool 
 }
 
 // ListReceiptHolders returns the identifier that keeps a buyer's receipt, or nil. The buyer's others follow if
-// [Absence.Spares] may need them.
+// [Absence.Spares] or [Absence.FindSubject] may need them.
 func ListReceiptHolders(c operators.Context, who []event.Identifier) []event.Identifier {
 	switch anchor := Anchor(who); {
 	case anchor == nil:
 		return nil
-	case len(who) > 1 && anchor.Type == typePhone && isUpgraded(c):
+	case len(who) > 1 && anchor.Type == typePhone && c.Level() >= feature.Subjects:
 		return StrongestFirst(who)
 	default:
 		return []event.Identifier{*anchor}

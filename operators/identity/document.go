@@ -126,7 +126,8 @@ func (tx *txn) noteDocument(m *event.MemberUpdated, isPassed bool) {
 
 func (tx *txn) storeDocument(name string, d Document) {
 	documents, c := tx.o.documents, tx.c
-	if len(d.Others) == 0 || tx.status.Excluded == Staff {
+	// An identifier that is leaving is about to drop its partners, whose erasure would then miss the document.
+	if len(d.Others) == 0 || tx.status.Excluded == Staff || tx.isLeaving() {
 		if tx.findDocument(name) != nil {
 			documents.Delete(c, name)
 		}

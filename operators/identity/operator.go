@@ -371,7 +371,8 @@ func (tx *txn) linkToAnchor(ids []event.Identifier, ev *event.LinkEvidence) {
 		return
 	}
 	s := &tx.status
-	if s.Excluded == Shared || s.Excluded == "" && !s.predatesReturn(ev.Time) || s.mayBeStranger(ev.Time) {
+	if s.Excluded == Shared || s.Excluded == "" && !s.predatesReturn(ev.Time) || s.mayBeStranger(ev.Time) ||
+		tx.defersTo(typeEmail, ev.Time) {
 		if second := &StrongestFirst(ids)[1]; second.Type == typeEmail {
 			tx.linkToWeaker(second, ids, ev)
 		}

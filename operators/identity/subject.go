@@ -74,7 +74,7 @@ func (tx *txn) offerToCandidates(m *event.MemberUpdated, candidates []string) {
 	route.Others = candidates
 	switch {
 	case isWithdrawal(m), tx.isSharedFor(route.Brand):
-	case !tx.admitEvent(timeOf(m), false): // an erased person or an employee, whatever else they have given
+	case !tx.admitEvent(timeOf(m), false): // it is erased or an employee's
 		numberTxn{tx}.declineOffer(m)
 		return
 	case len(candidates) > 1 && candidates[1] == self && tx.areRivalContacts(candidates[0]):

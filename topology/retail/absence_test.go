@@ -54,6 +54,30 @@ func TestErasedPersonLeavesOnlyWhatDocsList(t *testing.T) {
 	}
 }
 
+// An erased phone number passes events on to their email address, and notes that. The address's erasure must reach
+// those notes, and the receipts.
+func TestErasureReachesEventsOfErasedPhone(t *testing.T) {
+	s := newErasureShop(t, core.Level, 2)
+	s.send(erasuretest.Erasure)
+	s.wait(state.Minute)
+	s.sendRound(erasuretest.Cast{Round: "new-card", Customer: "phone:gone email:gone card:stranger",
+		Referrer: "loyalty:friend", Others: "stranger"})
+	s.requireListed("with a new card", 0)
+
+	for _, groups := range []int{1, 3} {
+		s := newErasureShop(t, core.Level, groups)
+		s.send(erasuretest.Sample{Type: "subject.erased",
+			Fields: `"identifiers":` + erasuretest.ListIdentifiers("phone:other", false)})
+		s.wait(state.Minute)
+		s.sendRound(erasuretest.Cast{Round: "deferred", Customer: "phone:other email:gone", Referrer: "loyalty:friend",
+			Others: erasuretest.Gone})
+		s.wait(state.Minute)
+		s.send(erasuretest.Erasure)
+		s.wait(state.Minute)
+		s.requireListed(fmt.Sprint(groups, " groups"), 0)
+	}
+}
+
 func TestErasureSamplesSwitchEveryFeatureOn(t *testing.T) {
 	s, on := newErasureShop(t, core.Level, 1), map[string]bool{}
 	for _, sample := range erasuretest.Setup {

@@ -36,6 +36,58 @@ func TestPurchasesOutliveSharedIdentifier(t *testing.T) {
 	}
 }
 
+// An erased number stays erased, but does not swallow the purchases of those who give it with their own address.
+func TestPurchasesOutliveErasedPhone(t *testing.T) {
+	inSubjectShops(t, "guests and an account", func(s *subjectShop) {
+		s.link("account:bob email:bob")
+		s.order("O", "email:ann phone:desk")
+		s.erase("email:ann")
+		for _, name := range []string{"ann", "bob", "carl", "dora"} {
+			who := "phone:desk email:" + name + " cookie:" + name
+			s.order("O"+name, who)
+			s.sell("R"+name, who)
+			s.tellAll(fmt.Sprintf("order.cancelled order=O%s document=C%[1]s\n"+
+				"return receipt=R%[1]s receipt_location=A receipt_day=2026-06-01 document=B%[1]s location=A "+
+				"sku=HAT line=1 quantity=1", name))
+		}
+		s.order("O-guest", "phone:desk cookie:guest")
+		for _, key := range []string{"phone:desk", "email:ann", "cookie:ann", "cookie:guest"} {
+			s.expectCustomer(key, "")
+		}
+		s.expectCustomer("email:carl", "cookie:carl email:carl")
+		for _, name := range []string{"bob", "carl", "dora"} {
+			s.expectPurchases("email:"+name, "order.cancelled O"+name, "order.placed O"+name,
+				"return.received R"+name, "sale.completed R"+name)
+		}
+	})
+	inSubjectShops(t, "a service case", func(s *subjectShop) {
+		s.erase("phone:home")
+		s.send("service.contacted",
+			&event.ServiceContacted{Customer: parseIdentifiers("phone:home email:bob"), Case: "K1", Medium: "phone"})
+		s.send("service.resolved", &event.ServiceResolved{Case: "K1"})
+		if timeline := s.view("email:bob").Timeline; len(timeline) != 2 {
+			s.t.Errorf("Bob has the facts %+v; want the contact and its resolution", timeline)
+		}
+	})
+	inSubjectShops(t, "an employee's number", func(s *subjectShop) {
+		s.send("staff", &event.Staff{Staff: "G1", Role: "guide", Own: parseIdentifiers("phone:staff")})
+		s.erase("phone:staff")
+		s.order("O1", "phone:staff email:staff")
+		s.sell("R1", "phone:staff email:staff")
+		s.tellAll("return receipt=R1 receipt_location=A receipt_day=2026-06-01 document=B1 location=A " +
+			"sku=HAT line=1 quantity=1")
+		s.expectCustomer("email:staff", "")
+	})
+	inSubjectShops(t, "an order from before the erasure", func(s *subjectShop) {
+		before := s.Now() - 1
+		s.erase("phone:ann")
+		e := &event.OrderPlaced{Order: "O1", Channel: "own_online", Currency: "CNY",
+			Customer: parseIdentifiers("phone:ann email:ann"), Lines: listOneHat()}
+		s.readEffects(s.Rig.Tell("order.placed", e, operatortest.Envelope{Time: before}))
+		s.expectCustomer("email:ann", "")
+	})
+}
+
 func TestHouseholdPurchases(t *testing.T) {
 	inSubjectShops(t, "family phone", func(s *subjectShop) {
 		s.addHousehold()

@@ -150,12 +150,13 @@ func TestInheritedErasureSparesOtherBuyers(t *testing.T) {
 		"'receipt':'R4','receipt_location':'shop','receipt_day':'"+s.rig.Now().Wall().Format(time.DateOnly)+"'")
 	s.wantProfile("cookie/bobs", `"receipt":"R3"`, `"receipt":"R4"`, `"kind":"return.received"`)
 
-	// An erasure of the extension itself holds whatever else an event names.
+	// After an erasure of the extension itself, only an email address still takes a sale.
 	s.erase(bobsExtension)
 	s.sell("R5", bob, bobsExtension)
-	if s.countInProfile(bob, `"receipt":"R5"`) != 0 {
-		t.Error("a sale with the erased extension counts for Bob")
-	}
+	s.sell("R6", "weibo/bob", bobsExtension)
+	s.wantProfile(bob, `"receipt":"R5"`)
+	s.wantProfile("weibo/bob", isUnknown)
+	s.wantProfile(bobsExtension, isErased)
 }
 
 func TestExtensionInheritsEarlierWithdrawals(t *testing.T) {

@@ -20,6 +20,7 @@ func (s *stages) connectInteractions(b *topology.Builder, orders *ordering.Featu
 	topology.Connect(b, s.interactions.AskStock, orders.Inventory.Enquired, aside)
 	topology.Connect(b, s.interactions.VisitEvidence, s.visit.Evidence)
 	topology.Connect(b, s.interactions.CaseOpen, s.cases.Opened)
+	topology.Connect(b, s.interactions.PassCase, s.interactions.Receipt, aside)
 }
 
 // connectIdentities connects identifiers, homes and the directory.
