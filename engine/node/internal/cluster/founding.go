@@ -48,7 +48,8 @@ func (fm *Formation) addLayout(q *formRequest, founders []*roster.Hello) error {
 				"set the same cluster.replication_factor on all nodes",
 				h.Node, formatFactor(int(theirs.Factor)), formatFactor(factor))
 		case factor == 0 && theirs.Unseeded != 0:
-			return fmt.Errorf("node %s was restored with only some groups: set the replication factor that it was restored with", h.Node)
+			return fmt.Errorf("node %s was restored with only some groups; "+
+				"set cluster.replication_factor on all nodes to the number that the restore used", h.Node)
 		}
 		nodes, unseeded[h.Node] = append(nodes, layout.Node{ID: h.Node, Zone: theirs.Zone}), theirs.Unseeded
 	}

@@ -108,7 +108,7 @@ func (pr *Prober) probeMember(ctx context.Context, node string) error {
 	}
 	if err != nil {
 		if pr.peers.RecordFailure(node, err) && ctx.Err() != context.Canceled {
-			pr.cfg.Log.Warn("node does not respond", "node", node, "err", err)
+			pr.cfg.Log.Warn("health check of node failed", "node", node, "err", err)
 		}
 		if ctx.Err() != context.Canceled {
 			pr.absences.recordSilence(node, err)

@@ -119,7 +119,7 @@ func (sf *SideFetcher) commitOffsets(ctx context.Context) {
 		if err == nil {
 			maps.Copy(committed.offsets, next)
 		} else if ctx.Err() == nil && !sf.kafka.WarnedRecently() && (last == nil || last.Error() != err.Error()) {
-			sf.cfg.Log.Warn("cannot commit consumer group offsets to kafka", "err", err)
+			sf.cfg.Log.Warn("cannot commit consumer group offsets to kafka; only lag dashboards are affected", "err", err)
 		}
 		last = err
 	}
