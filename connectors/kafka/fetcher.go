@@ -124,7 +124,9 @@ func (f *Fetcher) Assign(id connectors.PartitionID, offset int64) {
 	if !ok {
 		f.ready = append(f.ready, connectors.Fetch{
 			Partition: id, From: offset, Position: offset,
-			Err: fmt.Errorf("topic id %q is not 32 hex digits: %w", id.TopicID, connectors.ErrTopicChanged),
+			// %.0w wraps the sentinel without its text, which does not fit here.
+			Err: fmt.Errorf("topic id %q is malformed: it must be 32 hex digits%.0w",
+				id.TopicID, connectors.ErrTopicChanged),
 		})
 		return
 	}

@@ -85,7 +85,8 @@ func (f *Fetcher) setLeaders(details kadm.TopicDetails, now time.Time) {
 			f.Remove(p.id)
 			f.reportError(p, fmt.Errorf("topic %s has id %s now: %w", p.id.Topic, topicIDText(d.ID), connectors.ErrTopicChanged))
 		case !known:
-			f.recordFailure(p, errors.New("the topic has no such partition"))
+			f.recordFailure(p, errors.New("the topic's metadata in Kafka does not list this partition; "+
+				"retrying; if this persists, check the brokers"))
 		case part.Leader < 0:
 			f.recordFailure(p, errors.New("the partition has no leader"))
 		default:

@@ -61,7 +61,8 @@ func (r *Reader) DownloadGroup(ctx context.Context, group SnapshotGroup, dir str
 	defer stop()
 	for _, file := range group.Files {
 		if !fileNamePattern.MatchString(file.Name) {
-			return fmt.Errorf("%w: %q is not a valid file name", ErrDamaged, file.Name)
+			return fmt.Errorf("%w: the snapshot's manifest lists %q, which is not a valid file name",
+				ErrDamaged, file.Name)
 		}
 		to, err := os.OpenFile(filepath.Join(dir, file.Name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err != nil {

@@ -48,7 +48,8 @@ func (r *Replay) WalkLogs(ctx context.Context, logs []Log, visit func(group int,
 		return ctx.Err()
 	})
 	if err == nil && len(waiting) == len(logs) {
-		err = fmt.Errorf("%w: every group is waiting for another group, at %s", ErrInconsistent, waiting[0].Moment)
+		err = fmt.Errorf("%w: their archived logs do not match: at %s, every group is waiting for another group; "+
+			"run 'anabranch archive verify'", ErrInconsistent, waiting[0].Moment)
 	}
 	return waiting, err
 }

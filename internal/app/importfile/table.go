@@ -172,7 +172,8 @@ func (t *tableReader) readRecord(rows []tableRow) error {
 	from := origin{file: t.file, line: rows[0].line, section: rows[0].section, unusedHash: rows[0].unusedHash}
 	for i := range rows {
 		if rows[i].isStray {
-			t.record.fail(i, errors.New("the row has no order or receipt number, and may belong to the event above it"))
+			t.record.fail(i, errors.New("the row has no order or receipt number and may belong to the event above it, "+
+				"so this row and the rows of that event are skipped"))
 		}
 		if rows[i].cancelled != 0 {
 			from.cancelledBy = t.source.headers[t.cancels[bits.TrailingZeros(uint(rows[i].cancelled))].column]
@@ -186,7 +187,8 @@ func (t *tableReader) readRecord(rows []tableRow) error {
 	switch {
 	case errors.Is(err, errDoubted):
 	case err != nil && len(rows) > 1:
-		t.refuseRow(at, mapped.Type, fmt.Errorf("%w; all %d rows with the same number are skipped", err, len(rows)))
+		t.refuseRow(at, mapped.Type, fmt.Errorf("%w; all %d rows that were grouped together, including this one, "+
+			"are skipped", err, len(rows)))
 	case err != nil:
 		t.refuseRow(at, mapped.Type, err)
 	case mapped.Ignored != "":

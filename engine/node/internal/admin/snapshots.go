@@ -141,7 +141,9 @@ func (sn *Snapshots) DescribeSnapshot(ctx context.Context, id string) (connector
 		q := &copyRequest{Group: uint64(i), ID: id}
 		a, err := callCopyHolder(ctx, sn, callCopied, q, sn.serveDescribeCopy)
 		if group.IsDiskFull(err) { // this copy will never be complete, so the client must not wait for it
-			err = fmt.Errorf("%w: a disk was too full to take the snapshot: %w", connectors.ErrNotFound, err)
+			// %.0w wraps the sentinel without its text, which does not fit here.
+			err = fmt.Errorf("a disk was too full to take the snapshot; free some space and take a new one: %w%.0w",
+				err, connectors.ErrNotFound)
 		}
 		if err != nil {
 			return connectors.Snapshot{}, fmt.Errorf("snapshot %s: group %d: %w", id, i, err)

@@ -127,7 +127,9 @@ func (j *journal) loadFile() error {
 		err := json.Unmarshal(text, &entry) // It reads the version even if another member has changed its type.
 		isWhole := string(checksum) == formatChecksum(text)
 		if isWhole && entry.Version > journalVersion {
-			return fmt.Errorf("%s has version %d: %w", j.path, entry.Version, archive.ErrNewerVersion)
+			// %.0w wraps the sentinel without its text, which blames the archive.
+			return fmt.Errorf("the local file %s was written by a newer release: it has version %d, "+
+				"and this build reads up to %d%.0w", j.path, entry.Version, journalVersion, archive.ErrNewerVersion)
 		}
 		if err != nil || !isWhole {
 			j.cfg.Log.Error("the record of an unarchived erasure is corrupt; "+

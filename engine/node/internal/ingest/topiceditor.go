@@ -266,7 +266,9 @@ func (te *TopicEditor) tellLeaders(ctx context.Context, list *core.Topics) error
 	for id := range te.cfg.Groups {
 		q := &rpc.GroupRequest{Group: uint64(id)}
 		if _, err := rpc.RouteToGroup(ctx, te.router, id, callUseTopics, rpc.Idempotent, q, rpc.WithEmptyAnswer(te.serveUseList)); err != nil {
-			return fmt.Errorf("%w: the change is stored, but group %d has not confirmed it: %v", connectors.ErrUnknown, id, err)
+			// %.0w wraps the sentinel without its text: a topic change has no id to retry with.
+			return fmt.Errorf("the change is stored, but group %d has not confirmed it: %v%.0w",
+				id, err, connectors.ErrUnknown)
 		}
 	}
 	return nil

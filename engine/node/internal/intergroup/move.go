@@ -106,7 +106,9 @@ func (m *Mover) awaitMoved(ctx context.Context, s state.Shard, before core.Place
 				"see the log of the node that leads group %d", connectors.ErrUnavailable, s, before.Group)
 		}
 		if !wait.SleepOrWake(ctx, moveRetryEvery, change) {
-			return fmt.Errorf("%w: shard %d is still moving: %w", connectors.ErrUnknown, s, ctx.Err())
+			// %.0w wraps the sentinel without its text: a move has no id to retry with.
+			return fmt.Errorf("outcome unknown: stopped waiting for the move of shard %d, which may still complete: "+
+				"%w%.0w", s, ctx.Err(), connectors.ErrUnknown)
 		}
 	}
 }

@@ -141,7 +141,8 @@ func (m *Mover) copyOrCancel(ctx context.Context, g *group.Group, mv core.Move, 
 	case ctx.Err() != nil, !g.Leading():
 		return err
 	}
-	m.cfg.Log.Warn("shard move was cancelled", "shard", mv.Shard, "from", mv.From, "to", mv.To, "err", err)
+	m.cfg.Log.Warn("shard move hit an error; trying to cancel it, but it may still complete",
+		"shard", mv.Shard, "from", mv.From, "to", mv.To, "err", err)
 	code, cancelErr := m.sendImport(ctx, mv, &core.Import{Shard: uint64(mv.Shard), From: uint64(mv.From), Move: mv.Move, Version: mv.Version, Cancel: true})
 	switch {
 	case cancelErr != nil:

@@ -149,8 +149,8 @@ func restoreNode(cmd *cobra.Command, dir string, m *backup.Manifest, loaded *nod
 		return node.Restore(cmd.Context(), parts, r)
 	})
 	if maxLevel != 0 && errors.Is(err, core.ErrLevelUnknown) {
-		err = fmt.Errorf("%s: the backup's state has a higher feature level than its manifest declares: %w",
-			dir, errMACRemoved)
+		err = fmt.Errorf("%s: the backup's state has a higher feature level than its manifest declares: %w, "+
+			"which also skips this feature level check", dir, errMACRemoved)
 	}
 	if errors.Is(err, core.ErrNotDrained) {
 		drain := "run 'cluster pause'"

@@ -125,8 +125,9 @@ func (l *scriptLoader) awaitApplied(ctx context.Context) error {
 			l.watchdog.Reset(l.flags.stall)
 		}
 		if !wait.Sleep(ctx, pause) {
-			return cmp.Or(cause, fmt.Errorf("stopped waiting for the cluster: %d records are not applied%s",
-				unread, where))
+			cause = cmp.Or(cause, fmt.Errorf("%d records are not applied%s", unread, where))
+			return fmt.Errorf("stopped waiting for the cluster partway through the load: %w; "+
+				"the remaining events were not sent; to load them, run the command again without --resend", cause)
 		}
 	}
 }
