@@ -33,7 +33,7 @@ const (
 // MaxFrozen is how many shards of a group may be frozen at a time.
 //
 // Limit (queues): Concurrent shard moves out of one group.
-// Beyond (refusal): Further moves are rejected until a move finishes.
+// Beyond (refusal): A further move waits until another finishes, and fails if its request times out first.
 const MaxFrozen = 8
 
 // CodeMovesFull refuses a move beyond [MaxFrozen]. Retry when another has finished.

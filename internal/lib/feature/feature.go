@@ -221,7 +221,7 @@ const (
 	Deadlines         = 7 // locations have order deadlines, and an order can be reassigned if its location misses a deadline
 	CaseLapse         = 7 // a service case expires when its customer is inactive
 	ContactTransfers  = 7 // service contacts can be read and transferred, and an agent's status can be partially updated
-	CouponReturns     = 7 // a coupon is restored when its order fails or is cancelled, and expires with its campaign
+	CouponReturns     = 7 // a coupon is restored when its order fails or is cancelled, and ends if its campaign is deleted
 	DelayedOrders     = 7 // an order from a delayed record waits briefly if stock is insufficient
 	ErasedBuyers      = 7 // an erased person's new activity is stored anonymously until they opt in again
 	EarlyIDs          = 7 // the id of a customer without activity is published if their consent or traits can trigger an action rule
