@@ -29,7 +29,7 @@ split, so they delay those events:
 
 - Processing one event. The work grows with the number of lines in an order, sale or return.
 - Firing all timers that are due at the same time, such as the timers of backorders with the same promised date, or the
-  next step for every case on a pallet.
+  next step for every case on a pallet. Only the timers that are overdue after a replay fire in batches.
 
 Limits for a [large chain](features/large-chains.md) apply to SKUs that are stocked at many locations.
 `

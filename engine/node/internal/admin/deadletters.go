@@ -147,7 +147,7 @@ func (dl *DeadLetters) serveRedrive(ctx context.Context, q *rpc.IDRequest) (*rpc
 			return &rpc.ReplyAnswer{Outcome: core.OutcomeRefused, Code: codeSeveralEvents}, nil
 		}
 		if err != nil { // the redrive can be repeated
-			return nil, fmt.Errorf("redrive %s: %w: %w", d.ID, connectors.ErrUnavailable, err)
+			return nil, fmt.Errorf("%w: %w", connectors.ErrUnavailable, err)
 		}
 	}
 	shard, err := dl.shardOfLetter(d.ID)

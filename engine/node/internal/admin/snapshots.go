@@ -144,6 +144,9 @@ func (sn *Snapshots) DescribeSnapshot(ctx context.Context, id string) (connector
 			// %.0w wraps the sentinel without its text, which does not fit here.
 			err = fmt.Errorf("a disk was too full to take the snapshot; free some space and take a new one: %w%.0w",
 				err, connectors.ErrNotFound)
+		} else if errors.Is(err, connectors.ErrNotFound) { // every node was asked, so this node's reason would mislead
+			err = fmt.Errorf("%w: no node has this part of the snapshot; check the id, or take a new snapshot, "+
+				"because a snapshot expires when it is not read", connectors.ErrNotFound)
 		}
 		if err != nil {
 			return connectors.Snapshot{}, fmt.Errorf("snapshot %s: group %d: %w", id, i, err)
