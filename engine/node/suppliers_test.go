@@ -92,11 +92,13 @@ func TestNodeWithoutGroupsAnswersReads(t *testing.T) {
 	if sum, err := r.scanSums(v); sum != names || err != nil || len(v.Positions()) != 2 {
 		t.Errorf("a view has %d at %v, %v; want %d at two positions", sum, v.Positions(), err, names)
 	}
-	holder.lentRows.TestingExpireLoans()
-	eventually(t, "the end of a loan", func() bool {
-		_, err := r.scanSums(v)
-		return errors.Is(err, connectors.ErrUnavailable)
+	eventually(t, "the end of a loan", func() bool { // without reading, which would renew the loan
+		holder.lentRows.TestingExpireLoans()
+		return holder.lentRows.TestingCountLoans() == 0
 	})
+	if _, err := r.scanSums(v); !errors.Is(err, connectors.ErrUnavailable) {
+		t.Errorf("a scan after the end of its loan = %v; want unavailable", err)
+	}
 	if err := v.Close(); err != nil {
 		t.Error(err)
 	}
