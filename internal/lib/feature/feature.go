@@ -284,10 +284,14 @@ const (
 // it.
 const (
 	ArchiveMarks    = 8 // the archive records upload progress in new objects instead of overwriting one object
+	CountEvidence   = 8 // a tag that an RFID count misses is judged by the read rate and by earlier counts
+	ExitEvidence    = 8 // an exit read is judged by its signal, the tag's history and the location's POS delay
 	LineRows        = 8 // a record with some of an order's lines leaves the other lines in place
 	PlainTexts      = 8 // some stored texts, such as the details of dead letters, have clearer wording
 	PurchaseSteps   = 8 // customers with many recent purchases are merged, split and erased in short steps
 	Retention       = 8 // inactive customers expire after the retention periods of the identity policy
+	ScanPauses      = 8 // a visit continues through the pauses in which a phone does not scan for beacons
+	SharedGTINs     = 8 // two products with the same GTIN raise an alert
 	SharedPositions = 8 // distinct changes at the same database log position are not treated as duplicates
 	Subjects        = 8 // activity, consent, traits and erasure apply only to the person whom an event is about
 	UnpausedWalks   = 8 // background scans of customers, products and counted items do not pause during a replay or backlog
