@@ -115,6 +115,9 @@ func (tx *txn) decodePayload(k *kind) operators.Event {
 			productReader{in}.readProduct(p)
 		} else {
 			value.Visit(in)
+			if in.code != "" {
+				in.rereadSensorEvent(value, tx.root)
+			}
 		}
 		in.privacy = newest
 		in.leaveOutUnusable(value)

@@ -153,6 +153,9 @@ func (r *reader) Decimal(name string, p *state.Decimal) {
 	limit, code := measuredLimit(name)
 	text := r.doc.ValueText(n)
 	d, ok := notation.ParseDecimal(text, true)
+	if !ok && code == CodeSignalInvalid {
+		d, ok = notation.ParseDisplayedSignal(text)
+	}
 	switch f := r.findRules(name); {
 	case !ok:
 		r.failWithHint(cmp.Or(code, CodeMoneyInvalid), name, notation.NumberHint(text))

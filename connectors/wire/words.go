@@ -40,7 +40,8 @@ var itemNumber = regexp.MustCompile(`\[\d+\]`)
 func ExplainUnknown(eventType, told string) (sentence string, isWord bool) {
 	name, value, isWord := strings.Cut(told, "=")
 	root := Field{Members: FindShippedFields(eventType)}
-	if !isWord && root.Member(name) != nil { // see leaveOutUnusable
+	// See leaveOutUnusable. Of a reader's report, only members with a known meaning are told.
+	if !isWord && (root.Member(name) != nil || eventType == TypeTagsRead) {
 		return fmt.Sprintf("the field %s of %s has an unusable value and is ignored; "+
 			"see the event reference for valid values", name, eventType), false
 	}

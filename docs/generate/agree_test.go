@@ -104,9 +104,13 @@ func TestAgreeWithDecoder(t *testing.T) {
 				t.Fatal(err)
 			}
 			var e operators.Event
-			decoder.Decode("", &connectors.RawRecord{Value: text}, func(one operators.Event) { e = one })
+			hasDropped := false
+			record := connectors.RawRecord{Value: text, OnUnknown: func(string) { hasDropped = true }}
+			decoder.Decode("", &record, func(one operators.Event) { e = one })
 			fault := schema.Validate(parseJSON(t, text))
 			switch {
+			case e.Reject == nil && hasDropped && (example["type"] == "tag.read" || example["type"] == "beacon.ping"):
+				// An unreadable measurement is dropped and reported. The schema says what a sender should write.
 			case e.Reject == nil && strings.Contains(string(text), ":1000000001") && strings.Contains(fmt.Sprint(fault), "want string"):
 				// Seconds since 1970. Schemas keep times as strings, for the clients generated from them.
 			case e.Reject == nil && fault != nil && example["type"] == "tags.read":

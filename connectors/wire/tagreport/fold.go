@@ -18,11 +18,11 @@ import (
 // tagFold turns the reads of a record into sets of (tag, antenna, epoch), one for each origin.
 // It never spans records: where a fetch or an entry ends, and who leads, must not show in the log.
 //
-// The simple way would be to make an event for each read. The fold must leave the stages with the same
-// result, so it keeps these invariants:
+// The simple way would be to make an event for each read. The fold must lose nothing that the stages
+// need, so it keeps these invariants:
 //
 //   - The reads of one origin are in the order of their epochs, and within an epoch in that of the record.
-//   - Of repeats in an epoch the first is kept, and the others are counted at it.
+//   - Of repeats in an epoch the first is kept, with the strongest signal, and the others are counted at it.
 //   - A report that is sent again gets the same ids, if its reads have times.
 //
 // For speed, nothing is merged while the report is walked. A read is a few numbers in reads, and its tag a
@@ -36,6 +36,7 @@ type tagFold struct {
 	last      origin         // the key of places that was asked for last
 	lastPlace int
 	rejects   []operators.Event
+	dropped   optionalValues // of the reads that were kept
 
 	envelope  wire.Envelope // as far as the sender gave one
 	latest    state.Time    // of the reads
@@ -157,8 +158,8 @@ func (f *tagFold) hashReads() uint64 {
 	return xxhash.Sum64(f.tags)
 }
 
-// mergeReads counts each repeat at the first read of its tag, antenna and epoch. That read keeps its
-// turn and its strength: stages skip repeats, so they see the same as if each read had its own record.
+// mergeReads counts each repeat at the first read of its tag, antenna and epoch. That read keeps its turn, since
+// stages skip repeats. It gets the strongest signal among them, because exits judge a tag by its peak.
 func (f *tagFold) mergeReads(envelope operators.Event) (events []operators.Event) {
 	if !slices.IsSortedFunc(f.reads, compareReads) {
 		slices.SortStableFunc(f.reads, compareReads)
@@ -185,6 +186,9 @@ func (f *tagFold) mergeReads(envelope operators.Event) (events []operators.Event
 		}
 		merged := &first.set.Reads[first.index]
 		merged.Count, merged.Gone = min(merged.Count+r.count, wire.MaxInteger), r.gone
+		if r.rssi != 0 && (merged.RSSI == 0 || r.rssi > merged.RSSI) { // 0 is not reported
+			merged.RSSI = r.rssi
+		}
 		first.set.Folded++
 	}
 	return events

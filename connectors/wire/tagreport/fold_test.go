@@ -56,3 +56,16 @@ func TestLargeReportIsSplit(t *testing.T) {
 		t.Errorf("ids, sets and reads = %v; want %s", got, want)
 	}
 }
+
+func TestRepeatsKeepStrongestSignal(t *testing.T) {
+	for strengths, want := range map[string]string{
+		"-70,-50,-60":  "r AB@1:0×3 -50",
+		"-60,null,-70": "r AB@1:0×3 -60",
+		"null,-70,0":   "r AB@1:0×3 -70",
+	} {
+		r := connectors.RawRecord{Key: []byte("r"), Value: []byte(`{"epc":"AB","rssi":[` + strengths + `]}`)}
+		if events, _ := wiretest.Collect(newDecoder(), r); describeReads(events) != want {
+			t.Errorf("strengths %s give %s; want %s", strengths, describeReads(events), want)
+		}
+	}
+}

@@ -82,6 +82,11 @@ func (f *folder) AddReport(enveloped bool) {
 
 // Flush implements [wire.Folder].
 func (f *folder) Flush() []operators.Event {
+	for bit, name := range optionalNames { // once, not for each of thousands of reads
+		if f.fold.dropped>>bit&1 != 0 {
+			f.record.TellUnknown(wire.TypeTagsRead, name)
+		}
+	}
 	events := f.fold.flushEvents(f.record.Time(), f.record.IsReplayed())
 	for i := range events {
 		f.record.StampEvent(&events[i])
@@ -92,7 +97,7 @@ func (f *folder) Flush() []operators.Event {
 // foldRead checks one read and adds it to the fold, or rejects it alone.
 func (f *folder) foldRead(fields *reportFields) {
 	fold, in := &f.fold, &f.values
-	in.fault = wire.Fault{}
+	in.fault, in.dropped = wire.Fault{}, 0
 	tag := in.readText(fields[meansTag], "epc")
 	if len(tag) > 0 && tag[0] == '*' && len(bytes.Trim(tag, "*")) == 0 { // Speedway Connect's heartbeat
 		fold.ignoreStatus()
@@ -110,7 +115,7 @@ func (f *folder) foldRead(fields *reportFields) {
 		in.failField(wire.CodeTagInvalid, "epc")
 	}
 	read.antenna = in.readAntenna(fields)
-	read.count = max(in.readInteger(fields[meansCount], "count", 1, wire.MaxInteger), 1)
+	read.count = in.readCount(fields)
 	read.rssi = in.readStrength(fields)
 	read.clock = in.readClock(fields)
 	read.epoch = int64(read.clock / event.Epoch)
@@ -123,6 +128,7 @@ func (f *folder) foldRead(fields *reportFields) {
 	if read.origin >= 0 {
 		fold.reads = append(fold.reads, read)
 		fold.latest, fold.clockless = max(fold.latest, read.clock), fold.clockless || read.clock == 0
+		fold.dropped |= in.dropped
 	}
 }
 

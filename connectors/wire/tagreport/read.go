@@ -20,6 +20,7 @@ type valueReader struct {
 	doc          report
 	headerOrigin sentOrigin // for reads that name none
 	fault        wire.Fault
+	dropped      optionalValues // unreadable, but no fault
 }
 
 func (r *valueReader) failField(code, field string) { r.failWithHint(code, field, "") }
@@ -44,15 +45,46 @@ func (r *valueReader) readText(i uint32, field string) []byte {
 	return nil
 }
 
-func (r *valueReader) readInteger(i uint32, field string, absent, most int64) int64 {
+// optionalValues is a set of the values that a read can do without.
+type optionalValues uint8
+
+const (
+	valueCount optionalValues = 1 << iota
+	valueStrength
+	valueTime
+)
+
+// optionalNames has their names in our own format, by bit.
+var optionalNames = [...]string{"count", "rssi_dbm", "time"}
+
+// findOptionalText is readText without a fault: what is no short string or number has no text.
+func (r *valueReader) findOptionalText(i uint32) []byte {
+	n := &r.doc.Nodes[i]
+	if n.Kind != document.KindString && n.Kind != document.KindNumber || n.To-n.From > wire.MaxStringBytes {
+		return nil
+	}
+	return r.doc.ValueText(n)
+}
+
+// dropValue notes that the value at a node is unreadable. A list may have null or "" for a value that is absent.
+func (r *valueReader) dropValue(i uint32, value optionalValues) {
+	if !r.doc.IsEmpty(&r.doc.Nodes[i]) {
+		r.dropped |= value
+	}
+}
+
+// readCount returns how often a tag was read, which is at least once.
+func (r *valueReader) readCount(fields *reportFields) int64 {
+	i := fields[meansCount]
 	if i == 0 {
-		return absent
+		return 1
 	}
-	n, ok, _ := notation.ParseInteger(r.readText(i, field))
-	if !ok || n < 0 || n > most {
-		r.failField(wire.CodeIntegerInvalid, field)
+	n, ok, _ := notation.ParseInteger(r.findOptionalText(i))
+	if !ok || n < 0 || n > wire.MaxInteger {
+		r.dropValue(i, valueCount)
+		return 1
 	}
-	return n
+	return max(n, 1)
 }
 
 // readStrength returns dBm, or 0 if unknown. Positive numbers are on a vendor's own scale.
@@ -64,29 +96,53 @@ func (r *valueReader) readStrength(fields *reportFields) state.Decimal {
 	if i == 0 {
 		return 0
 	}
-	d, ok := notation.ParseDecimal(r.readText(i, "rssi_dbm"), true)
+	text := r.findOptionalText(i)
+	d, ok := notation.ParseDecimal(text, true)
+	if !ok && scale == 1 { // in hundredths of a dBm, a comma or a unit would leave the scale in doubt
+		d, ok = notation.ParseDisplayedSignal(text)
+	}
 	d /= scale
 	if !ok || d < -wire.MaxSignal*state.One {
-		r.failField(wire.CodeSignalInvalid, "rssi_dbm")
+		r.dropValue(i, valueStrength)
+		return 0
 	}
 	return min(d, 0)
 }
 
-// readClock returns a read's time on its reader's clock, or 0. An uptime, an unset clock or a local
-// time is no reason to lose a read: the record's time stands in, except in a replay.
+// readClock returns a read's time on its reader's clock, or 0. An uptime, an unset clock, a local time or an
+// unreadable one is no reason to lose a read: the record's time stands in.
 func (r *valueReader) readClock(fields *reportFields) state.Time {
 	if i := fields[meansEpoch]; i != 0 {
-		return state.Time(r.readInteger(i, "epoch", 0, notation.MaxEpochSeconds)) * event.Epoch
+		n, ok, _ := notation.ParseInteger(r.findOptionalText(i))
+		if ok && n >= 0 && n <= notation.MaxEpochSeconds {
+			return state.Time(n) * event.Epoch
+		}
+		r.dropTime(i, wire.Fault{Code: wire.CodeIntegerInvalid, Field: "epoch"})
 	}
-	text := r.readText(fields[meansClock], "time")
-	if len(text) == 0 || string(text) == "0" {
+	i := fields[meansClock]
+	if i == 0 {
+		return 0
+	}
+	text := r.findOptionalText(i)
+	if string(text) == "0" || r.doc.IsEmpty(&r.doc.Nodes[i]) {
 		return 0
 	}
 	t, ok := parseReadTime(text)
-	if !ok && (!notation.IsDigits(text[:1]) || r.record.IsReplayed()) {
-		r.failWithHint(wire.CodeTimeInvalid, "time", notation.TimeHint(text))
+	if !ok {
+		r.dropTime(i, wire.Fault{Code: wire.CodeTimeInvalid, Field: "time"})
+		return 0
 	}
 	return t
+}
+
+// dropTime drops an unreadable time. In a replay it fails the read instead, because the record was written long after
+// the read, and its time would move the replay clock.
+func (r *valueReader) dropTime(i uint32, fault wire.Fault) {
+	if r.record.IsReplayed() {
+		r.failWithHint(fault.Code, fault.Field, notation.TimeHint(r.findOptionalText(i)))
+		return
+	}
+	r.dropValue(i, valueTime)
 }
 
 // parseReadTime is [notation.ParseTime] with short cuts for what readers write.

@@ -67,7 +67,7 @@ func (f *folder) walkObject(object, message uint32, fields reportFields) {
 }
 
 // foldColumns folds a read whose values are lists, such as several antennas each with its strength,
-// as one read for each position. Lists of different lengths are left for foldRead to reject.
+// as one read for each position. Lists of different lengths are left for foldRead to reject or drop.
 func (f *folder) foldColumns(fields *reportFields) {
 	nodes, row := f.doc.Nodes, *fields
 	var columns []meaning
