@@ -25,7 +25,10 @@ func itemRows(e *event.Product) []string {
 	return []string{ItemRows(e.GTIN) + e.SKU}
 }
 
-// FindItem looks up the SKU of a GTIN, the first of several.
+// FindItem looks up the SKU of a GTIN. Of several it takes the one that sorts first, and shared.go reports them.
+//
+// The newest SKU would often be the better guess. But a compacted topic or a full export does not say which SKU got
+// the GTIN last, so a cluster that is loaded again could choose differently.
 func FindItem(r operators.Reader, items operators.Broadcast[Item], gtin string) (sku string) {
 	if _, item := items.First(r, ItemRows(gtin)); item != nil {
 		return item.SKU

@@ -56,6 +56,17 @@ type Operator struct {
 	RateAlert     operators.Out[event.ExchangeRateMissing]  `name:"exchange_rate.missing" topic:"alerts" since:"feature.HomeCurrency"`
 	rateAlerts    operators.Table[RateAlert]                `name:"rate_alerts" rows:"1"`
 
+	Alert    operators.Out[MasterDataAlert] `name:"master_data.alert" topic:"alerts" since:"feature.SharedGTINs"`
+	reported operators.Table[Reported]      `name:"reported" rows:"2"`
+
+	// Shared GTINs and GLNs; see shared.go.
+	Claim       operators.Out[Claim]         `name:"code.claimed" since:"feature.SharedGTINs"`
+	Claimed     operators.In[Claim]          `name:"code.claimed" call:"noteClaim" since:"feature.SharedGTINs"`
+	earlyClaims operators.Table[EarlyClaims] `name:"early_claims" rows:"1" lifetime:"state.Day"`
+	codeCheck   operators.Timer              `name:"code_check" call:"checkCode"`
+
+	surveyCheck operators.Timer `name:"survey_check" call:"checkSurvey"`
+
 	// Described notifies the SKU, whose stage can't observe changes of a broadcast.
 	Described       operators.Out[event.ProductDescribed] `name:"product.described" shared:"true"`
 	DeletionChanged operators.Out[DeletionChanged]        `name:"deletion.changed" since:"feature.UnfitPlaces" shared:"true"` // key location
@@ -131,7 +142,9 @@ func (o *Operator) updateLocation(c operators.Context, e *event.Location) error 
 		o.markDeletion(c, e)
 	}
 	if newest && c.Level() >= feature.EPCIS {
-		updateIndex(o, c, o.Sites, listSiteRows(e), Site{Location: e.Location})
+		rows := listSiteRows(e)
+		changed := updateIndex(o, c, o.Sites, rows, Site{Location: e.Location})
+		o.claimCodes(c, codeGLN, e.Location, rows, changed)
 	}
 	return err
 }
@@ -155,7 +168,9 @@ func (o *Operator) updateProduct(c operators.Context, e *event.Product) error {
 		}
 		o.latest.Set(c, rowLatest, Latest{Time: c.EventTime(), Decimals: e.Decimals})
 	}
-	updateIndex(o, c, o.Items, itemRows(e), Item{SKU: e.SKU})
+	rows := itemRows(e)
+	changed := updateIndex(o, c, o.Items, rows, Item{SKU: e.SKU})
+	o.claimCodes(c, codeGTIN, e.SKU, rows, changed)
 	if c.Level() >= feature.ProductNames {
 		o.indexStyle(c, e)
 	}
@@ -270,9 +285,10 @@ func staffIndexRows(e *event.Staff, level uint8) (rows []string) {
 	return rows
 }
 
-// updateIndex publishes value in these rows and withdraws it from all others that it was in.
-func updateIndex[R any](o *Operator, c operators.Context, p operators.Publication[R], rows []string, value R) {
-	var gone []string
+// updateIndex publishes value in these rows and withdraws it from all others that it was in. It returns the rows
+// that it has published or withdrawn.
+func updateIndex[R any](o *Operator, c operators.Context, p operators.Publication[R], rows []string, value R) []string {
+	var gone, added []string
 	o.indexed.Scan(c, "", func(row string, _ *Indexed) bool {
 		if !slices.Contains(rows, row) {
 			gone = append(gone, row)
@@ -287,6 +303,8 @@ func updateIndex[R any](o *Operator, c operators.Context, p operators.Publicatio
 		if _, there := o.indexed.Get(c, row); !there {
 			p.Publish(c, row, value)
 			o.indexed.Set(c, row, Indexed{Since: c.EventTime()})
+			added = append(added, row)
 		}
 	}
+	return append(gone, added...)
 }

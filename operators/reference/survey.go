@@ -1,8 +1,10 @@
 package reference
 
 import (
+	"fmt"
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -49,8 +51,44 @@ func (o *Operator) updateSurvey(c operators.Context, e *event.Survey) error {
 					"spots times beacons must not exceed 8,192", e.Location, len(compiled.Spots), len(compiled.Beacons))
 		}
 	}
-	_, err := publishLatest(o, c, o.Surveys, e.Location, &compiled, e.Deleted, func(*Survey) error { return nil })
+	newest, err := publishLatest(o, c, o.Surveys, e.Location, &compiled, e.Deleted, func(*Survey) error { return nil })
+	if newest && c.Level() >= feature.SharedGTINs {
+		o.surveyCheck.Set(c, "", c.LogTime()+surveyGrace)
+	}
 	return err
+}
+
+// surveyGrace is how long after a survey its beacons may be registered without an alert.
+const surveyGrace = state.Minute
+
+// checkSurvey reports the beacons of a survey that no ping can match. They would only distort the choice of zones, so
+// nothing else shows them.
+func (o *Operator) checkSurvey(c operators.Context, _ string) error {
+	location := c.Key()[len(SurveyKey(new(event.Survey))):]
+	var unknown, invalid []string
+	if s := o.Surveys.Get(c, location); s != nil {
+		for i, row := range s.Beacons {
+			if b := o.Beacons.Get(c, row); b == nil || b.Location != location {
+				unknown = append(unknown, row)
+			}
+			if slices.ContainsFunc(s.Spots, func(spot Spot) bool { return spot.Levels[i].Tenths == 0 }) {
+				invalid = append(invalid, row)
+			}
+		}
+	}
+	const (
+		unknownFormat = "the survey of %s lists beacons that are not registered at that location: %s; " +
+			"their measurements can put visitors in the wrong zone"
+		invalidFormat = "the survey of %s has a missing, zero or positive rssi_dbm for these beacons: %s; " +
+			"the value counts as 0 dBm, which can put visitors in the wrong zone"
+	)
+	o.reportFault(c, MasterDataAlert{Kind: AlertSurveyBeacon, Subject: location, Names: unknown,
+		Detail: fmt.Sprintf(unknownFormat, location, joinNames(unknown)),
+		Remedy: "send a beacon record with that location for each beacon, or resend the survey with corrected ids"})
+	o.reportFault(c, MasterDataAlert{Kind: AlertSurveySignal, Subject: location, Names: invalid,
+		Detail: fmt.Sprintf(invalidFormat, location, joinNames(invalid)),
+		Remedy: "resend the survey with negative values, and omit a beacon at spots where it was not received"})
+	return nil
 }
 
 // CompileSurvey gives the zones and beacons of a survey their numbers.

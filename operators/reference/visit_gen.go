@@ -33,6 +33,11 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.RateAlert = operators.Emits[event.ExchangeRateMissing](d, "exchange_rate.missing")
 	o.RateAlert.Sink = &operators.Sink{Topic: "alerts"}
 	o.RateAlert.Since = feature.HomeCurrency
+	o.Alert = operators.Emits[MasterDataAlert](d, "master_data.alert")
+	o.Alert.Sink = &operators.Sink{Topic: "alerts"}
+	o.Alert.Since = feature.SharedGTINs
+	o.Claim = operators.Emits[Claim](d, "code.claimed")
+	o.Claim.Since = feature.SharedGTINs
 	o.Described = operators.Emits[event.ProductDescribed](d, "product.described")
 	o.DeletionChanged = operators.Emits[DeletionChanged](d, "deletion.changed")
 	o.DeletionChanged.Since = feature.UnfitPlaces
@@ -90,6 +95,12 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.RateMissing = operators.On(d, "exchange_rate.missing", o.alertMissingRate)
 	o.RateMissing.Since = feature.HomeCurrency
 	o.rateAlerts = operators.Keeps[RateAlert](d, "rate_alerts", operators.MaxRows(1))
+	o.reported = operators.Keeps[Reported](d, "reported", operators.MaxRows(2))
+	o.Claimed = operators.On(d, "code.claimed", o.noteClaim)
+	o.Claimed.Since = feature.SharedGTINs
+	o.earlyClaims = operators.Keeps[EarlyClaims](d, "early_claims", operators.MaxRows(1), operators.Lifetime(state.Day))
+	o.codeCheck = operators.OnTimer(d, "code_check", operators.LogClock, o.checkCode)
+	o.surveyCheck = operators.OnTimer(d, "survey_check", operators.LogClock, o.checkSurvey)
 	o.productQuery = operators.Answers(d, "product", o.answerProduct)
 	o.rehearsalQuery = operators.Answers(d, "rehearsal", o.rehearseImport)
 	o.weighedQuery = operators.Answers(d, "weighed", o.answerWeighed)
@@ -114,6 +125,40 @@ func OperatorSharedOf(o *Operator) OperatorShared {
 		o.RateMissing,
 		o.Described,
 		o.DeletionChanged,
+	}
+}
+
+func (x *MasterDataAlert) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Kind).String(x.Subject).Strings(e, x.Names).Bool(x.More).String(x.Used).String(x.Detail).String(x.Remedy))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Kind).String(&x.Subject)
+		state.VisitStrings(v, "names", &x.Names)
+		d.Fields(4).Bool(&x.More).String(&x.Used).String(&x.Detail).String(&x.Remedy)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(31 + len(x.Kind) + len(x.Subject) + len(x.Used) + len(x.Detail) + len(x.Remedy)).AddStrings(x.Names)
+	} else {
+		v.String("kind", &x.Kind)
+		v.String("subject", &x.Subject)
+		state.VisitStrings(v, "names", &x.Names)
+		v.Bool("more", &x.More)
+		v.String("used", &x.Used)
+		v.String("detail", &x.Detail)
+		v.String("remedy", &x.Remedy)
+	}
+}
+
+func (x *Reported) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Strings(e, x.Names).String(x.Used))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "names", &x.Names)
+		d.Fields(1).String(&x.Used)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Used)).AddStrings(x.Names)
+	} else {
+		state.VisitStrings(v, "names", &x.Names)
+		v.String("used", &x.Used)
 	}
 }
 
@@ -338,6 +383,29 @@ func (x *Indexed) Visit(v state.Visitor) {
 		b.Add(9)
 	} else {
 		v.Time("since", &x.Since)
+	}
+}
+
+func (x *Claim) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Name).Bool(x.Holds))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Name).Bool(&x.Holds)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6 + len(x.Name))
+	} else {
+		v.String("name", &x.Name)
+		v.Bool("holds", &x.Holds)
+	}
+}
+
+func (x *EarlyClaims) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Claims), func(i int) state.Visitable { return &x.Claims[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Claims), func(i int) state.Visitable { return &x.Claims[i] })
+	} else {
+		state.VisitStructs(v, "claims", &x.Claims)
 	}
 }
 

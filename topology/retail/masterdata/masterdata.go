@@ -24,7 +24,9 @@ type Feature struct {
 
 // Attach implements [topology.Feature].
 func (f *Feature) Attach(b *topology.Builder) {
-	f.Reference = reference.OperatorSharedOf(topology.Attach(b, StageReference, &reference.Operator{}))
+	records := topology.Attach(b, StageReference, &reference.Operator{})
+	topology.Connect(b, records.Claim, records.Claimed, topology.Aside())
+	f.Reference = reference.OperatorSharedOf(records)
 	f.Policy = policy.OperatorSharedOf(topology.Attach(b, StagePolicy, &policy.Operator{}))
 }
 

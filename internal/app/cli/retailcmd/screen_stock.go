@@ -11,6 +11,7 @@ import (
 
 	"anabranch.dev/internal/app/cli/ui"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/worklist"
 )
 
@@ -32,6 +33,9 @@ var stockLines = map[string]lineFormat{
 	}),
 	"delivery.confirmed": describeAs(func(r *event.DeliveryConfirmed) (string, string) {
 		return "confirmed", fmt.Sprintf("%s: %s passed %s", r.Document, ui.Plural(r.Units, "unit"), cmp.Or(r.Zone, "the dock"))
+	}),
+	"master_data.alert": describeAs(func(r *reference.MasterDataAlert) (string, string) {
+		return "master data", r.Detail + "; " + r.Remedy
 	}),
 	"transfer.suggested": describeAs(func(r *event.TransferSuggested) (string, string) {
 		return "suggested", fmt.Sprintf("send %d × %s to %s: %s", r.Quantity, r.SKU, r.To, formatOutlook(r.Outlook))
