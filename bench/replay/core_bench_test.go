@@ -35,12 +35,23 @@ type eventLoad struct {
 	followers    int                             // events about an order after its placement
 	isSoldOut    bool                            // every order must fail
 	ask          func(*machine, state.Visitable) // if set, it gets each event instead of the log
+
+	// If set, it replaces newEvents, and does its own warm-up.
+	newRounds func(*machine) loadRounds
+}
+
+// loadRounds is a load that also needs events or entries which do not count as its events. It runs in whole rounds,
+// so the figures per event are right only for a multiple of a round's events.
+type loadRounds interface {
+	encodeRound() (entries [][]byte, events int)
+	checkResults()
 }
 
 // eventMaker returns the type and payload of the n-th event. It is called for each in turn.
 type eventMaker func(n int) (eventType string, payload state.Visitable)
 
-var eventLoads = slices.Concat(orderLoads, listBidLoads(), listChainLoads(), listDeadlineLoads(), listTradeLoads(), streamLoads)
+var eventLoads = slices.Concat(orderLoads, listBidLoads(), listChainLoads(), listDeadlineLoads(), listTradeLoads(),
+	streamLoads, tagLoads)
 
 var orderLoads = []eventLoad{
 	orderLoad{skus: 2000, places: 8, lines: 1}.buildLoad("plain"),
@@ -82,6 +93,7 @@ type loadRun struct {
 	*machine
 	load      eventLoad
 	makeEvent eventMaker
+	rounds    loadRounds // or nil
 	made      int
 	before    int64 // events of the topic that prepared the shop
 }
@@ -89,6 +101,10 @@ type loadRun struct {
 // beginLoad prepares the shop and warms it up, for so many events more.
 func (m *machine) beginLoad(load eventLoad, events int) *loadRun {
 	m.stockShop(load)
+	if load.newRounds != nil {
+		m.seen = nil
+		return &loadRun{machine: m, load: load, rounds: load.newRounds(m)}
+	}
 	load.interval = max(load.interval, load.span/state.Time(events))
 	r := &loadRun{machine: m, load: load, makeEvent: load.newEvents(), before: m.next[load.topic]}
 	for m.seen = nil; r.made < load.warmup; {
@@ -99,6 +115,9 @@ func (m *machine) beginLoad(load eventLoad, events int) *loadRun {
 
 // prepareNext returns the work of the next events.
 func (r *loadRun) prepareNext(events int) func() {
+	if r.rounds != nil {
+		return r.prepareEntries(r.encodeRounds(events))
+	}
 	if r.load.ask == nil {
 		return r.prepareEntries(r.encodeNext(events))
 	}
@@ -135,9 +154,26 @@ func (r *loadRun) encodeNext(events int) (entries [][]byte) {
 	return entries
 }
 
+// encodeRounds makes the entries of enough rounds for so many events.
+func (r *loadRun) encodeRounds(events int) (entries [][]byte) {
+	for end := r.made + events; r.made < end; {
+		round, made := r.rounds.encodeRound()
+		entries = append(entries, round...)
+		r.made += made
+	}
+	return entries
+}
+
 // checkApplied fails unless each event was applied, and each order allocated.
 func (r *loadRun) checkApplied() {
 	if r.load.ask != nil { // which has checked its answers
+		return
+	}
+	if r.rounds != nil {
+		if len(r.dead) > 0 {
+			r.t.Fatalf("dead letters %v", r.dead)
+		}
+		r.rounds.checkResults()
 		return
 	}
 	for _, p := range r.core.Partitions() {
