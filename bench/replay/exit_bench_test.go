@@ -108,8 +108,8 @@ func (r *exitRounds) drawCustomers(place int) (sales []state.Visitable) {
 			continue
 		}
 		sales = append(sales, &event.SaleCompleted{
-			Receipt: "r" + strconv.Itoa(1e8+r.serial), Channel: "own_store", Location: placeName(place), Currency: "EUR",
-			Lines: []event.Line{{Line: 1, SKU: skuName(sku), Quantity: 1, UnitPrice: 9_990_000}},
+			Receipt: "r" + strconv.Itoa(1e8+r.serial), Channel: "own_store", Location: placeName(place),
+			Currency: "EUR", Lines: []event.Line{{Line: 1, SKU: skuName(sku), Quantity: 1, UnitPrice: 9_990_000}},
 		})
 	}
 	return sales
@@ -122,7 +122,8 @@ func (r *exitRounds) addRead(place int, at state.Time, code string, rssi, count 
 
 func newEpochRead(code string, at state.Time, rssi, count int) event.EpochRead {
 	return event.EpochRead{
-		EPC: code, Antenna: 1, Epoch: int64(at / event.Epoch), Count: int64(count), RSSI: state.Decimal(rssi) * state.One,
+		EPC: code, Antenna: 1, Epoch: int64(at / event.Epoch), Count: int64(count),
+		RSSI: state.Decimal(rssi) * state.One,
 	}
 }
 
