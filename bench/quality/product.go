@@ -17,6 +17,7 @@ import (
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail/customers"
 	"anabranch.dev/topology/retail/outline"
 )
@@ -35,6 +36,14 @@ type product struct {
 }
 
 func newProduct(level uint64) (*product, error) {
+	plan, err := outline.BuildPart(&customers.Feature{})
+	if err != nil {
+		return nil, err
+	}
+	return newProductOf(level, plan)
+}
+
+func newProductOf(level uint64, plan *topology.Plan, formats ...wire.Format) (*product, error) {
 	key, err := wire.ParseKey(strings.Repeat("5a", wire.MinKeyBytes))
 	if err != nil {
 		return nil, err
@@ -43,15 +52,11 @@ func newProduct(level uint64) (*product, error) {
 	if err != nil {
 		return nil, err
 	}
-	plan, err := outline.BuildPart(&customers.Feature{})
-	if err != nil {
-		return nil, err
-	}
 	rig, err := operatortest.NewRigAt(level, 1, plan, state.TimeOf(seasonStart))
 	if err != nil {
 		return nil, err
 	}
-	p := &product{rig: rig, pseudonyms: pseudonyms, decoder: wire.NewDecoder(pseudonyms)}
+	p := &product{rig: rig, pseudonyms: pseudonyms, decoder: wire.NewDecoder(pseudonyms, formats...)}
 	rig.Emitted = func(r *operators.Record) {
 		if d := operatortest.DeadLetterOf(r); d != nil && p.deadLetter == nil {
 			p.deadLetter = fmt.Errorf("dead letter: %+v", d)

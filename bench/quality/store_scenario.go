@@ -1,0 +1,78 @@
+package main
+
+import "time"
+
+// The rates here and in the other generator files of the store are assumptions. Don't tune them to a result.
+const (
+	learningDays = 2 // which are not scored
+
+	opensAt     = 9 * time.Hour
+	closesAt    = 19 * time.Hour
+	deliveredAt = 7 * time.Hour
+	countedAt   = 21 * time.Hour
+	checkedAt   = 23 * time.Hour // promised stock, after the day's count
+
+	// Days count from 0.
+	lossDay       = 2 // before the third count
+	outageDay     = 3
+	fifthCountDay = 4
+	incompleteDay = 5 // the count ends after one of four zones
+	lostUploadDay = 7
+
+	outageStart = outageDay*day + 12*time.Hour
+	outageEnd   = outageStart + 3*time.Hour
+
+	theftPercent = 3 // of departures
+	lossPercent  = 5 // of SKUs, which lose one unit that no reader sees leave
+)
+
+var (
+	usualDepths = []int{1, 1, 2, 3, 4, 6, 8, 12}
+	deepDepths  = []int{30, 40, 50, 60, 80, 100}
+	storeZones  = []string{"women", "men", "kids", "backroom"} // in the order of a count's walk
+)
+
+// scenario says which store to generate.
+type scenario struct {
+	name       string
+	days, skus int
+	depths     []int // units per SKU
+	departures int   // tags that leave each day
+
+	isNoisy      bool // strays, late tills, lingering, returns, reads through walls and failed counts
+	hasThefts    bool // through the door
+	hasLosses    bool // see lossPercent
+	hasPhones    bool
+	hasWrongBook bool // for a third of the SKUs
+	hasHardTags  bool
+}
+
+var (
+	noisyStore = scenario{name: "Noisy store", days: 12, skus: 300, depths: usualDepths, departures: 500,
+		isNoisy: true, hasThefts: true, hasPhones: true}
+	cleanStore = scenario{name: "Clean store", days: 12, skus: 300, depths: usualDepths, departures: 500,
+		hasThefts: true}
+
+	// In these stores the losses replace the thefts, so that every loss has the same number of counts after it.
+	accurateBookStore = scenario{name: "Accurate book", days: lostUploadDay + 1, skus: 600, depths: usualDepths,
+		departures: 150, isNoisy: true, hasLosses: true}
+	wrongBookStore = scenario{name: "Wrong book", days: fifthCountDay + 1, skus: 600, depths: usualDepths,
+		departures: 150, isNoisy: true, hasLosses: true, hasWrongBook: true}
+	hardTagStore = scenario{name: "Hard tags", days: fifthCountDay + 1, skus: 600, depths: usualDepths,
+		departures: 150, isNoisy: true, hasLosses: true, hasHardTags: true}
+	deepStore = scenario{name: "Deep stock", days: fifthCountDay + 1, skus: 100, depths: deepDepths,
+		departures: 150, isNoisy: true, hasLosses: true}
+)
+
+// withoutPhones has the same goods, tills and reads, because phones have a random stream of their own.
+func (s scenario) withoutPhones() scenario {
+	s.hasPhones = false
+	return s
+}
+
+// withPhonesOnly has the same phones.
+func (s scenario) withPhonesOnly() scenario {
+	return scenario{name: s.name, days: s.days, hasPhones: true}
+}
+
+func dayStart(d int) time.Duration { return time.Duration(d) * day }
