@@ -216,6 +216,9 @@ func (r inputRules) describeDecimal(path []string, name string) *huma.Schema {
 		n.Maximum, n.ExclusiveMaximum, text = nil, new(0.0), `^-[0-9]+(\.[0-9]+)?$`
 	}
 	s := &huma.Schema{AnyOf: []*huma.Schema{n, {Type: huma.TypeString, Pattern: text, Description: "decimal number"}}}
+	if f.Has(eventtag.Unmeasured) {
+		s.AnyOf = append(s.AnyOf, &huma.Schema{Enum: []any{0, wire.UnavailableSignal}, Description: "unknown"})
+	}
 	if !r.isRequired(path, name) {
 		s.AnyOf = append(s.AnyOf, &huma.Schema{Enum: []any{nil, ""}})
 	}

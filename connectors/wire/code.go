@@ -109,9 +109,9 @@ const (
 	// CodePositionInvalid: lat beyond ±90 or lon beyond ±180, or not a number.
 	CodePositionInvalid = "position_invalid"
 	// CodeSignalInvalid: a strength in dBm that is not a decimal number or
-	// beyond ±[MaxSignal], or 0 and more where a device has heard a beacon.
+	// beyond ±[MaxSignal], or positive where a device has heard a beacon.
 	//
-	// Advice: In a `beacon.ping`, a strength of 0 or more is invalid too.
+	// Advice: In a `beacon.ping`, a strength above 0 is invalid too, except for 127.
 	CodeSignalInvalid = "signal_invalid"
 	// CodeLinesMissing: an order, sale or return without lines.
 	CodeLinesMissing = "lines_missing"

@@ -12,6 +12,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire/internal/wiretest"
+	"anabranch.dev/operators/event"
 )
 
 // edit replaces one part of the order.
@@ -138,8 +139,8 @@ func refusals(t testing.TB) []refused {
 		order(CodePositionInvalid, "destination.lon", "-0.12", `"west"`),
 		{code: CodeSignalInvalid, field: "rssi_dbm", value: ping(`-200.5`)},
 		{code: CodeSignalInvalid, field: "rssi_dbm", value: ping(`"loud"`)},
-		{code: CodeSignalInvalid, field: "rssi_dbm", value: ping(`0`)},
-		{code: CodeSignalInvalid, field: "rssi_dbm", value: ping(`127`)},
+		{code: CodeSignalInvalid, field: "rssi_dbm", value: ping(`0.5`)},
+		{code: CodeSignalInvalid, field: "rssi_dbm", value: ping(`58`)},
 		{code: CodeIdentifiersMissing, field: "identifiers", value: link(`{"type":"phone","value":"1"},{"type":"device","value":"null"}`)},
 		{code: CodeIdentifiersMissing, field: "identifiers", value: link("")},
 		{code: CodeMalformedMessagePack, value: "\x81\xa2id", headers: []connectors.Header{header("content-type", "application/msgpack")}},
@@ -179,6 +180,15 @@ func TestRefusals(t *testing.T) {
 		again := wiretest.Decode(t, newDecoder(t), connectors.RawRecord{Offset: 3, Value: []byte(c.value), Headers: c.headers})
 		if !reflect.DeepEqual(again, e) {
 			t.Errorf("%s: a fresh decoder gave %+v; want %+v", name, again, e)
+		}
+	}
+}
+
+func TestPingOfUnknownStrengthIsAccepted(t *testing.T) {
+	for _, rssi := range []string{`0`, `127`, `"0"`, `-0.0`} {
+		e := wiretest.Decode(t, newDecoder(t), connectors.RawRecord{Value: []byte(ping(rssi))})
+		if got, _ := e.Payload.Value.(*event.BeaconPing); got == nil || got.IsMeasured() {
+			t.Errorf("rssi_dbm %s: %+v, reject %+v; want a ping without a strength", rssi, got, e.Reject)
 		}
 	}
 }

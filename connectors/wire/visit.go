@@ -159,7 +159,7 @@ func (r *reader) Decimal(name string, p *state.Decimal) {
 	switch f := r.findRules(name); {
 	case !ok:
 		r.failWithHint(cmp.Or(code, CodeMoneyInvalid), name, notation.NumberHint(text))
-	case d >= 0 && f.Has(eventtag.Negative), limit > 0 && (d > limit || d < -limit):
+	case d >= 0 && f.Has(eventtag.Negative) && !isUnmeasured(f, d), limit > 0 && (d > limit || d < -limit):
 		r.failField(cmp.Or(code, CodeMoneyInvalid), name)
 	case f.Has(eventtag.UnitPrice):
 		if d < 0 && !f.Has(eventtag.Signed) {
@@ -170,6 +170,13 @@ func (r *reader) Decimal(name string, p *state.Decimal) {
 		r.failField(CodeMoneyInvalid, name)
 	}
 	*p = d
+}
+
+// UnavailableSignal is Bluetooth's value for a strength that could not be measured. iOS also reports 0.
+const UnavailableSignal = 127
+
+func isUnmeasured(f *Field, d state.Decimal) bool {
+	return f.Has(eventtag.Unmeasured) && (d == 0 || d == UnavailableSignal*state.One)
 }
 
 // measuredLimit returns the limit and fault code of a measured decimal (degrees, dBm, logarithms),

@@ -12,12 +12,19 @@ type Detector struct {
 	State   int64      `v:"state"`
 	Since   state.Time `v:"since"`   // start of entering or leaving
 	Hits    int64      `v:"hits"`    // readings while entering
-	Entered state.Time `v:"entered"` // start of the current visit
-	Began   state.Time `v:"began"`   // first reading after a silence
+	Entered state.Time `v:"entered"` // start of the current visit, or of the scans that may begin one
+	Began   state.Time `v:"began"`   // first reading of the current scan
 	Last    state.Time `v:"last"`    // newest reading consumed
 	Zone    string     `v:"zone"`
 	Moved   state.Time `v:"moved"`  // entry into Zone
 	Scores  []Score    `v:"scores"` // of the zones of a survey
+
+	Measured state.Time    `v:"measured" since:"feature.ScanPauses"` // newest reading with a strength
+	Pause    state.Time    `v:"pause" since:"feature.ScanPauses"`    // longest time between two readings
+	Settles  state.Time    `v:"settles" since:"feature.ScanPauses"`  // the zone does not change earlier
+	Weight   state.Decimal `v:"weight" since:"feature.ScanPauses"`   // above 0 for an entry, below 0 for an exit
+	Scans    int64         `v:"scans" since:"feature.ScanPauses"`    // that make up the weight for an entry
+	Lacking  int64         `v:"lacking" since:"feature.ScanPauses"`  // points until the stay is confirmed
 }
 
 // Stay is a visit, or its part in one zone. Until is 0 while it lasts.
@@ -26,13 +33,16 @@ type Stay struct {
 	Until  state.Time `v:"until"`
 	Zone   string     `v:"zone"`
 	InZone bool       `v:"in_zone"`
+
+	Closed state.Time `v:"closed" since:"feature.ScanPauses"` // readings up to this time belong to an ended visit
+	Passed bool       `v:"passed" since:"feature.ScanPauses"` // it was a passer-by's, and does not count
 }
 
 // Reading is the strongest signal of a beacon in one second, so a duplicate changes nothing.
 type Reading struct {
-	At     state.Time    `v:"at"`     // a whole second
-	Beacon int64         `v:"beacon"` // index into [Track.Beacons]
-	RSSI   state.Decimal `v:"rssi_dbm"`
+	At     state.Time    `v:"at"`       // a whole second
+	Beacon int64         `v:"beacon"`   // index into [Track.Beacons]
+	RSSI   state.Decimal `v:"rssi_dbm"` // or unknownSignal
 }
 
 func firstReadingAt(readings []Reading, t state.Time) int {
@@ -49,92 +59,98 @@ const (
 
 const (
 	smoothingWindow = 20 * state.Second
-	confirmReadings = 3                 // readings that confirm an entry
-	exitDelay       = 10 * state.Second // a stay ends after this long weak or silent
+	confirmReadings = 3                 // readings of one scan, or separate scans, that make an entry
+	exitDelay       = 10 * state.Second // a longer silence is a pause between two scans
 )
 
 // consumeReadings advances over the new readings up to through, and appends the stays that
 // begin or end. readings are sorted and include the preceding smoothing window.
 func (m *Detector) consumeReadings(at *site, readings []Reading, through state.Time, stays []Stay) []Stay {
-	first := firstReadingAt(readings, m.Last+1)
-	for i := first; i < len(readings) && readings[i].At <= through; {
+	if at.legacy {
+		return m.consumeLegacyReadings(at, readings, through, stays)
+	}
+	oldest := 0 // of the smoothing window
+	for i := firstReadingAt(readings, m.Last+1); i < len(readings) && readings[i].At <= through; {
 		now := readings[i].At
-		if m.Last != 0 && now-m.Last > at.maxSilence {
-			stays = m.endBySilence(stays)
-		}
-		if m.Began == 0 {
-			m.Began = now
+		if m.Last != 0 && now > m.deadline(at) {
+			stays = m.expire(at, stays)
 		}
 		for i < len(readings) && readings[i].At == now {
 			i++
 		}
+		for readings[oldest].At <= now-smoothingWindow {
+			oldest++
+		}
+		if heard := listMeasured(readings[oldest:i]); len(heard) > 0 && heard[len(heard)-1].At == now {
+			stays = m.consumeSecond(at, heard, now, stays)
+		}
+		if m.Last != 0 {
+			m.Pause = max(m.Pause, now-m.Last)
+		}
 		m.Last = now
-		stays = m.consumeSecond(at, readings[:i], now, stays)
 	}
 	return stays
 }
 
-// consumeSecond advances by the last second of readings.
-func (m *Detector) consumeSecond(at *site, readings []Reading, now state.Time, stays []Stay) []Stay {
-	heard := readings[firstReadingAt(readings, max(now-smoothingWindow+1, m.Began)):]
-	zone, ranges := "", make([]signalRange, 0, 8)
-	if m.State != stateOutside {
-		ranges = at.measureRanges(ranges, heard)
-		zone = m.chooseZone(at, heard, ranges)
+// consumeSecond advances by the last second of a smoothing window.
+func (m *Detector) consumeSecond(at *site, heard []Reading, now state.Time, stays []Stay) []Stay {
+	m.followScan(at, now)
+	if heard[0].At < m.Began {
+		heard = heard[firstReadingAt(heard, m.Began):]
 	}
-	switch m.State {
-	case stateOutside:
-		if at.reachesStrength(heard, state.One) {
-			m.State, m.Since, m.Hits, m.Scores = stateEntering, now, 1, nil
+	wasConfirmed := m.isConfirmed()
+	if m.isPresent() {
+		ranges := at.measureRanges(make([]signalRange, 0, 8), heard)
+		zone := m.chooseZone(at, heard, ranges)
+		m.judgeExit(at, heard, ranges, now)
+		switch {
+		case m.State != stateInside || now < m.Settles:
+		case wasConfirmed:
+			stays = m.enterZone(zone, now, stays)
+		default:
+			m.Zone = zone
 		}
-	case stateEntering:
-		if m.Hits++; !at.staysAboveExit(heard, ranges) {
-			m.State = stateOutside
-		} else if m.Hits >= confirmReadings {
-			m.State, m.Entered = stateInside, m.Since
-			m.Zone, m.Moved = zone, m.Since
-			stays = append(stays, Stay{From: m.Entered}, Stay{From: m.Moved, Zone: m.Zone, InZone: true})
-		}
-	case stateInside:
-		if !at.staysAboveExit(heard, ranges) {
-			m.State, m.Since = stateLeaving, now
-		}
-	case stateLeaving:
-		if at.staysAboveExit(heard, ranges) {
-			m.State = stateInside
-		} else if now-m.Since >= exitDelay {
-			stays = m.endStay(m.Since, stays)
-		}
+	} else {
+		m.judgeEntry(at, heard, now)
 	}
-	if m.State == stateInside {
-		stays = m.enterZone(zone, now, stays)
+	if m.Lacking > 0 {
+		m.Lacking = max(0, m.Lacking-countPoints(at.latestStrength(heard)))
+	}
+	if !wasConfirmed && m.isConfirmed() {
+		stays = append(stays, Stay{From: m.Entered}, Stay{From: m.Moved, Zone: m.Zone, InZone: true})
 	}
 	return stays
+}
+
+// isPresent reports whether a stay has begun and not ended.
+func (m *Detector) isPresent() bool { return m.State == stateInside || m.State == stateLeaving }
+
+// isConfirmed reports whether the device is present, and is no passer-by.
+func (m *Detector) isConfirmed() bool { return m.isPresent() && m.Lacking == 0 }
+
+// expire ends the stay, if there is one, because the deadline has passed. It forgets everything, so that later
+// readings have the same effect whether or not the track was deleted meanwhile.
+func (m *Detector) expire(at *site, stays []Stay) []Stay {
+	if m.isPresent() {
+		if m.isConfirmed() {
+			stays = m.leaveZone(m.lastNear(), stays)
+		}
+		stays = append(stays, Stay{From: m.Entered, Until: m.lastNear(), Closed: m.deadline(at), Passed: m.Lacking > 0})
+	}
+	*m = Detector{}
+	return stays
+}
+
+func (m *Detector) leaveZone(at state.Time, stays []Stay) []Stay {
+	return append(stays, Stay{From: m.Moved, Until: max(at, m.Moved), Zone: m.Zone, InZone: true})
 }
 
 func (m *Detector) enterZone(zone string, now state.Time, stays []Stay) []Stay {
 	if zone == m.Zone {
 		return stays
 	}
-	stays = append(stays, Stay{From: m.Moved, Until: now, Zone: m.Zone, InZone: true}, Stay{From: now, Zone: zone, InZone: true})
+	stays = append(m.leaveZone(now, stays), Stay{From: now, Zone: zone, InZone: true})
 	m.Zone, m.Moved = zone, now
-	return stays
-}
-
-func (m *Detector) endBySilence(stays []Stay) []Stay {
-	switch m.State {
-	case stateInside:
-		stays = m.endStay(m.Last, stays)
-	case stateLeaving:
-		stays = m.endStay(m.Since, stays)
-	}
-	*m = Detector{Last: m.Last}
-	return stays
-}
-
-func (m *Detector) endStay(at state.Time, stays []Stay) []Stay {
-	stays = append(stays, Stay{From: m.Moved, Until: max(at, m.Moved), Zone: m.Zone, InZone: true}, Stay{From: m.Entered, Until: at})
-	m.State, m.Zone = stateOutside, ""
 	return stays
 }
 

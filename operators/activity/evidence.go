@@ -91,7 +91,7 @@ func (tx *txn) isCoveredByBeacons(place string, s *Span) bool {
 	}
 	past, _ := tx.o.stays.Get(tx.c, row)
 	return slices.ContainsFunc(past.Stays, func(stay Stay) bool {
-		return stay.From <= s.Until+evidenceSlack && s.From <= stay.Until+evidenceSlack
+		return !stay.Passed && stay.From <= s.Until+evidenceSlack && s.From <= stay.Until+evidenceSlack
 	})
 }
 

@@ -2,6 +2,7 @@ package activity
 
 import (
 	"math"
+	"slices"
 
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
@@ -10,10 +11,39 @@ import (
 // site is the beacon layout of a location or a district. Its methods smooth readings into
 // signal strengths for a [Detector].
 type site struct {
-	beacons    []Beacon
-	survey     *reference.Survey // or nil
-	maxSilence state.Time        // ends a stay
-	lossy      bool              // a beacon that is not heard in some second may still be near
+	beacons []Beacon
+	survey  *reference.Survey // or nil
+	lossy   bool              // a beacon that is not heard in some second may still be near
+	legacy  bool              // see legacy.go
+
+	maxScanGap             state.Time // between the readings of one scan
+	minSilence, maxSilence state.Time // that a stay survives; see [Detector.deadline]
+	neededPoints           int64      // that confirm a stay
+}
+
+// unknownSignal is the RSSI of a reading without a strength. Any measured reading of its second replaces it.
+const unknownSignal = -maxAttenuation - state.One
+
+func isUnknown(r Reading) bool { return r.RSSI == unknownSignal }
+
+// listMeasured returns the readings with a strength. It copies them only if it must.
+func listMeasured(readings []Reading) []Reading {
+	for i := range readings {
+		if readings[i].RSSI == unknownSignal {
+			return slices.DeleteFunc(slices.Clone(readings), isUnknown)
+		}
+	}
+	return readings
+}
+
+// latestStrength returns the scaled strength of the last second's strongest beacon.
+func (p *site) latestStrength(heard []Reading) state.Decimal {
+	last := len(heard) - 1
+	strength := p.scaledStrength(&heard[last])
+	for i := last - 1; i >= 0 && heard[i].At == heard[last].At; i-- {
+		strength = max(strength, p.scaledStrength(&heard[i]))
+	}
+	return strength
 }
 
 const windowSeconds = int(smoothingWindow / state.Second)

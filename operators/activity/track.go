@@ -20,6 +20,9 @@ type Track struct {
 	Detector  Detector   `v:"machine"`
 	Announced state.Time `v:"told"`  // time of the reported arrival, or 0
 	Heard     state.Time `v:"heard"` // log time of the newest reading
+
+	Delay   state.Time `v:"delay" since:"feature.ScanPauses"`   // longest time that a reading took to arrive
+	Doubted state.Time `v:"doubted" since:"feature.ScanPauses"` // start of the stay that [KindVisitDoubted] was sent for
 }
 
 // Beacon is a copy of a beacon's reference data from when it was first heard.
@@ -45,19 +48,12 @@ const (
 // MostBytes implements [operators.Sized].
 func (t *Track) MostBytes() int {
 	const number, header = state.MaxNumberBytes, state.MaxHeaderBytes
-	n := 256 + len(t.Place) + len(t.Detector.Zone) + len(t.Readings)*(header+3*number) + len(t.Detector.Scores)*(header+number)
+	n := 320 + len(t.Place) + len(t.Detector.Zone)
+	n += len(t.Readings)*(header+3*number) + len(t.Detector.Scores)*(header+number)
 	for i := range t.Beacons {
 		n += 3*header + 2*number + len(t.Beacons[i].Row) + len(t.Beacons[i].Zone)
 	}
 	return n
-}
-
-// maxSilence returns the silence that ends a stay. Districts have gaps between their beacons.
-func (t *Track) maxSilence() state.Time {
-	if t.District {
-		return 5 * state.Minute
-	}
-	return exitDelay
 }
 
 // addBeacon returns a beacon's index, adding it if it is new, or -1 if the track is full.
@@ -76,7 +72,23 @@ func (t *Track) addBeacon(row string, b *event.Beacon) int64 {
 }
 
 func (t *Track) newSite(survey *reference.Survey, level uint8) *site {
-	return &site{beacons: t.Beacons, survey: survey, maxSilence: t.maxSilence(), lossy: level >= feature.LossyPings}
+	at := &site{beacons: t.Beacons, survey: survey, lossy: level >= feature.LossyPings}
+	at.legacy = level < feature.ScanPauses
+	at.setLimits(t.District)
+	return at
+}
+
+// setLimits is apart from newSite, which must be inlined to keep the site off the heap.
+func (p *site) setLimits(district bool) {
+	switch {
+	case district: // whoever passes through has visited it
+		p.maxScanGap, p.minSilence, p.maxSilence = districtSilence, districtSilence, districtSilence
+	case p.legacy:
+		p.maxSilence = legacyMaxSilence
+	default:
+		p.maxScanGap, p.minSilence, p.maxSilence = exitDelay, minSilence, maxSilence
+		p.neededPoints = neededPoints
+	}
 }
 
 // No limit: it bounds the unused memory of a track.
@@ -109,7 +121,7 @@ func (t *Track) addReading(r Reading) bool {
 	return true
 }
 
-// advanceDetector consumes the readings that are final, and drops those behind the window.
+// advanceDetector consumes the readings that are final.
 func (t *Track) advanceDetector(c operators.Context, at *site) []Stay {
 	through := t.lastHeard() - maxDisorder - 1
 	if through >= max(t.Detector.Last+state.Second, t.Readings[0].At) { // else there is nothing to consume
@@ -119,6 +131,11 @@ func (t *Track) advanceDetector(c operators.Context, at *site) []Stay {
 	if len(t.Readings) > maxReadings {
 		through = max(through, t.Readings[len(t.Readings)-maxReadings/2].At)
 	}
+	return t.consumeThrough(at, through)
+}
+
+// consumeThrough feeds readings to the detector, and drops those behind its window.
+func (t *Track) consumeThrough(at *site, through state.Time) []Stay {
 	stays := t.Detector.consumeReadings(at, t.Readings, through, nil)
 	if old := t.Detector.Last - smoothingWindow; len(t.Readings) > 0 && t.Readings[0].At <= old {
 		t.Readings = t.Readings[firstReadingAt(t.Readings, old+1):]
@@ -133,7 +150,7 @@ func (t *Track) lastHeard() state.Time { return t.Readings[len(t.Readings)-1].At
 func (t *Track) presentSince(at *site) (since state.Time, ok bool) {
 	m := t.Detector
 	m.consumeReadings(at, t.Readings, t.lastHeard(), nil)
-	return m.Entered, m.State == stateInside
+	return m.Entered, m.State == stateInside || m.State == stateLeaving && !at.legacy
 }
 
 // isFalseArrival reports whether late readings have shown a reported arrival to be a

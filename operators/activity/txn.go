@@ -40,7 +40,7 @@ func (tx *txn) recordReading(t *Track, b *knownBeacon, p *beaconPlace, rssi stat
 	} else if tx.isRepeatedReading(row, at) {
 		return repeated
 	}
-	r := Reading{At: at, Beacon: t.addBeacon(b.row, b.Beacon), RSSI: max(rssi, -maxAttenuation)}
+	r := Reading{At: at, Beacon: t.addBeacon(b.row, b.Beacon), RSSI: rssi}
 	if r.Beacon < 0 {
 		operators.CountForgotten(c, "beacon_pings", 1)
 		return applied
@@ -48,12 +48,19 @@ func (tx *txn) recordReading(t *Track, b *knownBeacon, p *beaconPlace, rssi stat
 	if known && at <= t.Detector.Last {
 		return tx.classifyLate(row, t, &r)
 	}
+	wasIdle := !known || t.lastHeard() == t.Detector.Last // its timer may be minutes away
 	if !t.addReading(r) {
 		return repeated
 	}
 	t.Heard = c.LogTime()
 	place := t.newSite(p.survey, c.Level())
-	tx.emitStays(t, t.advanceDetector(c, place))
+	if !place.legacy {
+		t.noteDelay(c)
+	}
+	// An older reading makes no other reading final. It may belong to a batch that begins with the newest.
+	if at == t.lastHeard() || len(t.Readings) > maxReadings || place.legacy {
+		tx.emitStays(t, t.advanceDetector(c, place))
+	}
 	if t.Announced == 0 {
 		if since, ok := t.presentSince(place); ok && !tx.isRepeatedStay(t, since, t.lastHeard()) {
 			tx.emitArrival(t, since)
@@ -62,7 +69,7 @@ func (tx *txn) recordReading(t *Track, b *knownBeacon, p *beaconPlace, rssi stat
 		tx.withdrawArrival(t)
 	}
 	o.tracks.Put(c, row, t)
-	if !known {
+	if wasIdle {
 		o.silenceTimer.Set(c, "", c.LogTime()+SpanGrace)
 	}
 	return applied
@@ -81,7 +88,8 @@ func (tx *txn) findSurvey(t *Track) *reference.Survey {
 // classifyLate classifies a reading that the detector has passed. It is harmless inside a
 // known stay, or if too weak to begin one.
 func (tx *txn) classifyLate(row string, t *Track, r *Reading) int {
-	if t.newSite(nil, tx.c.Level()).scaledStrength(r) < state.One || tx.isNearKnownStay(row, t, r.At) {
+	at := t.newSite(nil, tx.c.Level())
+	if at.scaledStrength(r) < state.One || tx.isNearKnownStay(row, t, r.At, at.maxSilence) {
 		return repeated
 	}
 	return late
@@ -89,22 +97,24 @@ func (tx *txn) classifyLate(row string, t *Track, r *Reading) int {
 
 // isNearKnownStay reports whether a time belongs to a known stay, including the approach,
 // during which the signal is already strong.
-func (tx *txn) isNearKnownStay(row string, t *Track, at state.Time) bool {
-	before := max(smoothingWindow, t.maxSilence())
-	if m := &t.Detector; (m.State == stateInside || m.State == stateLeaving) && at >= m.Entered-before {
+func (tx *txn) isNearKnownStay(row string, t *Track, at, silence state.Time) bool {
+	before := max(smoothingWindow, silence)
+	if m := &t.Detector; m.isPresent() && at >= m.Entered-before {
 		return true
 	}
 	past, _ := tx.o.stays.Get(tx.c, row)
 	return slices.ContainsFunc(past.Stays, func(s Stay) bool {
-		return at >= s.From-before && at <= s.Until+t.maxSilence()
+		return at >= s.From-before && at <= s.Until+silence
 	})
 }
 
-// isRepeatedReading reports whether a reading lies in a past stay and can be ignored. A stay's
-// last readings can't: later ones are smoothed with them.
+// isRepeatedReading reports whether a reading lies in a past stay and can be ignored. The last readings
+// of a stay without [Stay.Closed] can't: later ones are smoothed with them.
 func (tx *txn) isRepeatedReading(row string, at state.Time) bool {
 	past, _ := tx.o.stays.Get(tx.c, row)
-	return slices.ContainsFunc(past.Stays, func(s Stay) bool { return at >= s.From && at <= s.Until-smoothingWindow })
+	return slices.ContainsFunc(past.Stays, func(s Stay) bool {
+		return at >= s.From && at <= max(s.Until-smoothingWindow, s.Closed)
+	})
 }
 
 // isRepeatedStay reports whether a stay is a past one whose pings came again. It can seem to
@@ -115,20 +125,6 @@ func (tx *txn) isRepeatedStay(t *Track, from, until state.Time) bool {
 	}
 	past, _ := tx.o.stays.Get(tx.c, placeRow(t.District, t.Place))
 	return slices.ContainsFunc(past.Stays, func(s Stay) bool { return from >= s.From-smoothingWindow && until <= s.Until+exitDelay })
-}
-
-// closeTrack ends a track that no ping can extend, or returns how long to wait.
-func (tx *txn) closeTrack(t *Track) (wait state.Time) {
-	last := t.lastHeard()
-	if wait = SpanWait(tx.c, last+state.Second, t.Heard, t.maxSilence()); wait > 0 {
-		return wait
-	}
-	tx.emitStays(t, t.Detector.endBySilence(t.Detector.consumeReadings(t.newSite(tx.findSurvey(t), tx.c.Level()), t.Readings, last, nil)))
-	if t.Announced != 0 {
-		tx.withdrawArrival(t)
-	}
-	tx.o.tracks.Delete(tx.c, placeRow(t.District, t.Place))
-	return 0
 }
 
 // emitStays emits the facts of final stays.
@@ -143,6 +139,11 @@ func (tx *txn) emitStays(t *Track, stays []Stay) {
 			tx.emitPresence(t, &event.Fact{Kind: event.FactVisitStarted, Time: s.From})
 			if t.Announced == 0 {
 				tx.emitArrival(t, s.From)
+			}
+		case s.Passed:
+			tx.storeStay(t, s)
+			if t.Announced != 0 {
+				tx.withdrawArrival(t)
 			}
 		default:
 			t.Announced = 0

@@ -264,12 +264,21 @@ func (x *Detector) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).Int(x.State).Int(int64(x.Since)).Int(x.Hits).Int(int64(x.Entered)).Int(int64(x.Began)).Int(int64(x.Last)).String(x.Zone).Int(int64(x.Moved)).
 			Structs(e, len(x.Scores), func(i int) state.Visitable { return &x.Scores[i] }))
+		if e.Level() >= feature.ScanPauses {
+			e.End(e.Fields(6).Int(int64(x.Measured)).Int(int64(x.Pause)).Int(int64(x.Settles)).Int(int64(x.Weight)).Int(x.Scans).Int(x.Lacking))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).Int(&x.State).Int((*int64)(&x.Since)).Int(&x.Hits).Int((*int64)(&x.Entered)).Int((*int64)(&x.Began)).Int((*int64)(&x.Last)).String(&x.Zone).
 			Int((*int64)(&x.Moved))
 		state.VisitStructs(v, "scores", &x.Scores)
+		if d.Level() >= feature.ScanPauses {
+			d.Fields(6).Int((*int64)(&x.Measured)).Int((*int64)(&x.Pause)).Int((*int64)(&x.Settles)).Int((*int64)(&x.Weight)).Int(&x.Scans).Int(&x.Lacking)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(73+len(x.Zone)).AddStructs(len(x.Scores), func(i int) state.Visitable { return &x.Scores[i] })
+		if b.Level() >= feature.ScanPauses {
+			b.Add(54)
+		}
 	} else {
 		v.Int("state", &x.State)
 		v.Time("since", &x.Since)
@@ -280,21 +289,42 @@ func (x *Detector) Visit(v state.Visitor) {
 		v.String("zone", &x.Zone)
 		v.Time("moved", &x.Moved)
 		state.VisitStructs(v, "scores", &x.Scores)
+		if v.Level() >= feature.ScanPauses {
+			v.Time("measured", &x.Measured)
+			v.Time("pause", &x.Pause)
+			v.Time("settles", &x.Settles)
+			v.Decimal("weight", &x.Weight)
+			v.Int("scans", &x.Scans)
+			v.Int("lacking", &x.Lacking)
+		}
 	}
 }
 
 func (x *Stay) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Int(int64(x.From)).Int(int64(x.Until)).String(x.Zone).Bool(x.InZone))
+		if e.Level() >= feature.ScanPauses {
+			e.End(e.Fields(2).Int(int64(x.Closed)).Bool(x.Passed))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).String(&x.Zone).Bool(&x.InZone)
+		if d.Level() >= feature.ScanPauses {
+			d.Fields(2).Int((*int64)(&x.Closed)).Bool(&x.Passed)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(24 + len(x.Zone))
+		if b.Level() >= feature.ScanPauses {
+			b.Add(10)
+		}
 	} else {
 		v.Time("from", &x.From)
 		v.Time("until", &x.Until)
 		v.String("zone", &x.Zone)
 		v.Bool("in_zone", &x.InZone)
+		if v.Level() >= feature.ScanPauses {
+			v.Time("closed", &x.Closed)
+			v.Bool("passed", &x.Passed)
+		}
 	}
 }
 
@@ -414,15 +444,24 @@ func (x *Track) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).Bool(x.District).String(x.Place).Structs(e, len(x.Beacons), func(i int) state.Visitable { return &x.Beacons[i] }).
 			Structs(e, len(x.Readings), func(i int) state.Visitable { return &x.Readings[i] }).Struct(e, &x.Detector).Int(int64(x.Announced)).Int(int64(x.Heard)))
+		if e.Level() >= feature.ScanPauses {
+			e.End(e.Fields(2).Int(int64(x.Delay)).Int(int64(x.Doubted)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).Bool(&x.District).String(&x.Place)
 		state.VisitStructs(v, "beacons", &x.Beacons)
 		state.VisitStructs(v, "readings", &x.Readings)
 		state.VisitStruct(v, "machine", &x.Detector)
 		d.Fields(2).Int((*int64)(&x.Announced)).Int((*int64)(&x.Heard))
+		if d.Level() >= feature.ScanPauses {
+			d.Fields(2).Int((*int64)(&x.Delay)).Int((*int64)(&x.Doubted))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(39+len(x.Place)).AddStructs(len(x.Beacons), func(i int) state.Visitable { return &x.Beacons[i] }).
 			AddStructs(len(x.Readings), func(i int) state.Visitable { return &x.Readings[i] }).AddStruct(true, &x.Detector)
+		if b.Level() >= feature.ScanPauses {
+			b.Add(18)
+		}
 	} else {
 		v.Bool("district", &x.District)
 		v.String("place", &x.Place)
@@ -431,6 +470,10 @@ func (x *Track) Visit(v state.Visitor) {
 		state.VisitStruct(v, "machine", &x.Detector)
 		v.Time("told", &x.Announced)
 		v.Time("heard", &x.Heard)
+		if v.Level() >= feature.ScanPauses {
+			v.Time("delay", &x.Delay)
+			v.Time("doubted", &x.Doubted)
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package activity
 
 import (
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -12,8 +13,9 @@ import (
 // [event.IdentifierKey].
 //
 // An arrival is reported at once, while the customer can still be served, and withdrawn if
-// late readings show a passer-by. The final start and end depend only on event times: pings
-// may come out of order within the allowed lateness, twice, or a week later.
+// further readings show a passer-by. A visit survives a few minutes of silence, so its end is
+// reported that much later. The final start and end depend only on event times: pings may come
+// out of order within the allowed lateness, in batches, twice, or a week later.
 //
 // Employees' devices are ignored. Without a device, a scanned code, a sale or a guide's help
 // is evidence of a visit.
@@ -103,8 +105,12 @@ func (o *Visits) recordPing(c operators.Context, e *event.BeaconPing) error {
 			o.Respell.Emit(c, former, identity.NewRespelling(c, c.Key()))
 		}
 	}
+	rssi := max(e.RSSI, -maxAttenuation)
+	if !e.IsMeasured() && c.Level() >= feature.ScanPauses {
+		rssi = unknownSignal
+	}
 	for i := range b.places {
-		best = max(best, tx.recordReading(memory.tracks.New(), b, &b.places[i], e.RSSI))
+		best = max(best, tx.recordReading(memory.tracks.New(), b, &b.places[i], rssi))
 	}
 	switch best {
 	case repeated:
@@ -123,7 +129,7 @@ func (o *Visits) closeIdleVisits(c operators.Context, _ string) error {
 	next := state.Time(0)
 	for _, row := range o.tracks.Keys(c, "") {
 		t, _ := o.tracks.Get(c, row)
-		next = ShorterWait(next, tx.closeTrack(&t))
+		next = ShorterWait(next, tx.closeTrack(row, &t))
 	}
 	if next = ShorterWait(next, tx.closeEvidence()); next != 0 {
 		o.silenceTimer.Set(c, "", c.LogTime()+next)

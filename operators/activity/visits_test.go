@@ -29,21 +29,25 @@ func randomDay(t *rapid.T) (day []heard) {
 	for range rapid.IntRange(1, 4).Draw(t, "stretches") {
 		beacon := rapid.SampledFrom([]string{"B1", "B2", "B3"}).Draw(t, "beacon")
 		loud := rapid.IntRange(-84, -55).Draw(t, "loud")
+		longestGap := rapid.SampledFrom([]int{3_000_000, 3_000_000, 25_000_000}).Draw(t, "gaps")
 		for range rapid.IntRange(1, 60).Draw(t, "pings") {
-			at += state.Time(rapid.IntRange(100_000, 3_000_000).Draw(t, "later"))
-			noise := rapid.IntRange(-9, 9).Draw(t, "noise")
+			at += state.Time(rapid.IntRange(100_000, longestGap).Draw(t, "later"))
+			noise := rapid.IntRange(-9, 10).Draw(t, "noise")
+			if noise == 10 { // the strength is unknown
+				noise = -loud
+			}
 			day = append(day, heard{at: at, comes: at, ping: event.BeaconPing{Device: "d1",
 				Beacon: event.BeaconSignal{UUID: beacon}, RSSI: state.Decimal(loud+noise) * state.One}})
 		}
-		at += state.Time(rapid.IntRange(0, 60).Draw(t, "away")) * state.Second
+		at += state.Time(rapid.SampledFrom([]int{0, 8, 40, 170, 200, 255, 320}).Draw(t, "away")) * state.Second
 	}
 	return day
 }
 
 // outcome is the output for one day.
 type outcome struct {
-	lasting  []string // what lasts, and what was counted
-	arrivals int
+	lasting  []string        // what lasts, and what was counted
+	arrivals int             // that were not withdrawn
 	there    map[string]bool // places entered and not left
 }
 
@@ -57,6 +61,9 @@ func (o *outcome) hear(f *event.Fact) {
 		}
 	case event.FactVisitWithdrawn, event.FactDistrictWithdrawn:
 		delete(o.there, place)
+		if f.Location != "" {
+			o.arrivals--
+		}
 		return
 	case event.FactVisitEnded, event.FactDistrictLeft:
 		delete(o.there, place)
@@ -199,7 +206,7 @@ func TestKeptOfDevice(t *testing.T) {
 	}
 	for range 200 {
 		hear(5)
-		if _, err := rig.Step(state.Minute); err != nil {
+		if _, err := rig.Step(5 * state.Minute); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -28,14 +28,16 @@ type BeaconPing struct {
 	Device string `v:"device" privacy:"pseudonym" rules:"required"` // an identifier of type `device`
 	// The beacon: either `uuid`, `major` and `minor`, or `namespace` and `instance`.
 	Beacon BeaconSignal `v:"beacon" rules:"required"`
-	// The signal strength, below 0. The values 0 and 127, which devices use for unknown, are rejected with
-	// `signal_invalid`.
-	RSSI    state.Decimal `v:"rssi_dbm" rules:"required,negative"`
+	// The signal strength, below 0. The values 0 and 127 mean that the beacon was heard at an unknown strength.
+	RSSI    state.Decimal `v:"rssi_dbm" rules:"required,negative,unmeasured"`
 	TxPower state.Decimal `v:"tx_power_dbm"` // the signal strength at one metre
 
 	// Set by Anabranch, which ignores a value that you send: the pseudonym that earlier releases gave a `device` in capitals.
 	FormerDevice string `v:"former_device" privacy:"pseudonym=device" since:"feature.Subjects" rare:"true"`
 }
+
+// IsMeasured reports whether the ping has a signal strength.
+func (e *BeaconPing) IsMeasured() bool { return e.RSSI < 0 }
 
 // BeaconSignal identifies a beacon: UUID, major and minor (iBeacon), or namespace and instance
 // (Eddystone).

@@ -69,3 +69,8 @@ func (e *BeaconPing) TrimToLevel(level uint64) state.Visitable {
 	}
 	return &trimmed
 }
+
+// IsIgnoredAt reports whether the ping has no strength, which earlier levels would treat as a very strong signal.
+func (e *BeaconPing) IsIgnoredAt(level uint64) bool {
+	return level < feature.ScanPauses && !e.IsMeasured()
+}

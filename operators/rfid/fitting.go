@@ -41,6 +41,8 @@ type Person struct {
 	Stays []ZoneStay       `v:"stays"` // at the location, the newest last
 	Zones []ZoneStay       `v:"zones"` // those that are known, the newest last
 	Heard state.Time       `v:"heard"` // log time of the last update
+
+	Doubted state.Time `v:"doubted" since:"feature.ScanPauses" rare:"true"` // see [activity.KindVisitDoubted]
 }
 
 // ZoneStay is a person's time in a zone, or in all of the location.
@@ -61,7 +63,12 @@ type Assistance struct {
 type Waiting struct {
 	Fact  event.Fact `v:"fact"`
 	Heard state.Time `v:"heard"`
+
+	Postponed state.Time `v:"postponed" since:"feature.ScanPauses" rare:"true"` // in addition to presenceDelay
 }
+
+// postponedTime is the event time from which presenceDelay counts.
+func (w *Waiting) postponedTime() state.Time { return w.Fact.Time + w.Postponed }
 
 // Tally counts the try-ons of an SKU.
 type Tally struct {
@@ -79,6 +86,8 @@ const (
 	leftRetention    = 15 * state.Minute // retention of one who has left
 	assistanceWindow = 15 * state.Minute // between a guide's help and a try-on
 	presenceDelay    = state.Minute      // event time until all visitors are known
+	// maxPostponement is the further time until a visit that stopped just before a try-on has ended.
+	maxPostponement = 210 * state.Second
 
 	// Limit (stores): Fitting room try-ons per location waiting to be attributed to a customer.
 	// Beyond (refusal): A further try-on fails with `too_many_rows`.
@@ -120,6 +129,8 @@ func (o *Fitting) recordPresence(c operators.Context, e *event.ActivityRecorded)
 	switch f.Kind {
 	case event.FactVisitStarted, event.FactVisitEnded:
 		p.addStay(c, ZoneStay{From: f.Time, Until: f.Until})
+	case activity.KindVisitDoubted:
+		p.Doubted = f.Time
 	case event.FactZoneEntered, event.FactZoneLeft:
 		zones := slices.DeleteFunc(append(make([]ZoneStay, 0, len(p.Zones)+1), p.Zones...), func(z ZoneStay) bool { return z.From == f.Time })
 		zones = append(zones, ZoneStay{Zone: f.Zone, From: f.Time, Until: f.Until})
@@ -164,7 +175,9 @@ func (o *Fitting) eraseVisitor(c operators.Context, e *event.VisitorErased) erro
 }
 
 // waitingKey sorts by time, and behind the rows of earlier levels, whose key is the id.
-func waitingKey(f *event.Fact) string { return "\xff" + operators.RowNumber(uint64(f.Time)) + f.ID }
+func waitingKey(at state.Time, id string) string {
+	return "\xff" + operators.RowNumber(uint64(at)) + id
+}
 
 func (o *Fitting) queueTryOn(c operators.Context, e *event.ActivityRecorded) error {
 	if o.waiting.Count(c) == 0 { // resetting a running timer could postpone it for ever
@@ -172,7 +185,7 @@ func (o *Fitting) queueTryOn(c operators.Context, e *event.ActivityRecorded) err
 	}
 	row := e.Fact.ID
 	if c.Level() >= feature.FewTagRows && o.waiting.Stored(c, row) == nil {
-		row = waitingKey(&e.Fact)
+		row = waitingKey(e.Fact.Time, e.Fact.ID)
 	}
 	o.waiting.Set(c, row, Waiting{Fact: e.Fact, Heard: c.LogTime()})
 	return nil
@@ -182,10 +195,18 @@ func (o *Fitting) queueTryOn(c operators.Context, e *event.ActivityRecorded) err
 func (o *Fitting) attributeTryOns(c operators.Context, _ string) (operators.Progress, error) {
 	rows, hasMore, wait := o.listReady(c)
 	for _, row := range rows {
-		f := &o.waiting.Stored(c, row).Fact
+		w := o.waiting.Stored(c, row)
+		f := &w.Fact
 		o.waiting.Delete(c, row)
+		who, isCertain := o.findCustomer(c, f)
+		if !isCertain && w.Postponed < maxPostponement {
+			delay := min(presenceDelay, maxPostponement-w.Postponed) // short, because new try-ons share the timer
+			o.postponeTryOn(c, *w, delay)
+			wait = activity.ShorterWait(wait, delay)
+			continue
+		}
 		t, _ := o.tallies.Get(c, f.SKU)
-		if who := o.findCustomer(c, f); who != nil {
+		if who != nil {
 			t.Known++
 			o.Activity.Emit(c, event.IdentifierKey(who[0]), &event.ActivityRecorded{Identifiers: who, Fact: *f})
 		} else {
@@ -197,6 +218,13 @@ func (o *Fitting) attributeTryOns(c operators.Context, _ string) (operators.Prog
 		o.decideSteps.Set(c, "", c.LogTime()+wait)
 	}
 	return operators.MoreIf(hasMore, ""), nil
+}
+
+// postponeTryOn queues a try-on again, later in both event time and log time.
+func (o *Fitting) postponeTryOn(c operators.Context, w Waiting, delay state.Time) {
+	w.Postponed += delay
+	w.Heard += delay
+	o.waiting.Set(c, waitingKey(w.postponedTime(), w.Fact.ID), w)
 }
 
 // listReady returns one step of the try-ons whose wait is over. next is the shortest wait of the others, or 0.
@@ -212,13 +240,13 @@ func (o *Fitting) listReady(c operators.Context) (rows []string, hasMore bool, n
 			return false
 		}
 		// A replayed visit needs its own grace period after the try-on's.
-		if wait := activity.SpanWait(c, w.Fact.Time, w.Heard+activity.SpanGrace, presenceDelay); wait == 0 {
+		if wait := activity.SpanWait(c, w.postponedTime(), w.Heard+activity.SpanGrace, presenceDelay); wait == 0 {
 			rows = append(rows, row)
 		} else {
 			next = activity.ShorterWait(next, wait)
 		}
 		// A try-on has also waited at its tag, so later ones can't be ready before this time.
-		earliest := w.Fact.Time + 3*activity.SpanGrace
+		earliest := w.postponedTime() + 3*activity.SpanGrace
 		return next == 0 || row == w.Fact.ID || earliest < c.LogTime()+next
 	})
 	return rows, hasMore, next
@@ -226,27 +254,32 @@ func (o *Fitting) listReady(c operators.Context) (rows []string, hasMore bool, n
 
 // findCustomer returns who tried an item on, or nil. It prefers, in order: who was helped with
 // that SKU, was alone in the zone, was helped with trying on, or was alone at the location.
-func (o *Fitting) findCustomer(c operators.Context, f *event.Fact) []event.Identifier {
-	inside, maybe := o.findVisitors(c, f)
+// isCertain is false if further news of a visitor could change the result.
+func (o *Fitting) findCustomer(c operators.Context, f *event.Fact) (who []event.Identifier, isCertain bool) {
+	inside, maybe, isCertain := o.findVisitors(c, f)
 	if who := o.findAssisted(c, f, f.SKU); who != nil {
-		return who
+		return who, true
 	}
 	if len(inside) == 1 {
-		return inside
+		return inside, isCertain
 	}
 	if who := o.findAssisted(c, f, ""); who != nil {
-		return who
+		return who, isCertain
 	}
 	if len(inside) == 0 && len(maybe) == 1 {
-		return maybe
+		return maybe, isCertain
 	}
-	return nil
+	return nil, isCertain
 }
 
 // findVisitors returns who was in the try-on's zone, and who was in an unknown zone. It also
 // deletes visitors who left long ago.
-func (o *Fitting) findVisitors(c operators.Context, f *event.Fact) (inside, maybe []event.Identifier) {
+//
+// A visit stays open for minutes after the visitor has left. A doubted visit therefore proves nothing until it ends,
+// or a later change of zone is known. Doubts about other zones matter only if this zone is empty.
+func (o *Fitting) findVisitors(c operators.Context, f *event.Fact) (inside, maybe []event.Identifier, isCertain bool) {
 	var left []string
+	var doubtsInside, doubtsAnywhere bool
 	o.persons.Scan(c, "", func(row string, p *Person) bool {
 		if p.hasLeft() && p.usefulUntil() < c.LogTime() {
 			left = append(left, row)
@@ -255,16 +288,24 @@ func (o *Fitting) findVisitors(c operators.Context, f *event.Fact) (inside, mayb
 		if stay == nil {
 			return true
 		}
+		inDoubt := stay.Until == 0 && stay.From == p.Doubted && !p.hasMovedAfter(f.Time)
+		doubtsAnywhere = doubtsAnywhere || inDoubt
 		switch p.zoneAt(f.Time, stay) {
 		case f.Zone:
 			inside = append(inside, p.Who)
+			doubtsInside = doubtsInside || inDoubt
 		case "":
 			maybe = append(maybe, p.Who)
 		}
 		return true
 	})
 	o.persons.DeleteKeys(c, left)
-	return inside, maybe
+	return inside, maybe, !doubtsAnywhere || len(inside) > 0 && !doubtsInside
+}
+
+// hasMovedAfter reports whether the person is known to have entered or left a zone after a time.
+func (p *Person) hasMovedAfter(t state.Time) bool {
+	return slices.ContainsFunc(p.Zones, func(z ZoneStay) bool { return max(z.From, z.Until) > t })
 }
 
 // usefulUntil is the log time up to which a try-on may still be the person's.

@@ -226,19 +226,31 @@ func (x *Person) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Struct(e, &x.Who).Structs(e, len(x.Stays), func(i int) state.Visitable { return &x.Stays[i] }).
 			Structs(e, len(x.Zones), func(i int) state.Visitable { return &x.Zones[i] }).Int(int64(x.Heard)))
+		if e.Level() >= feature.ScanPauses && (x.Doubted != 0) {
+			e.End(e.Fields(1).Int(int64(x.Doubted)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "who", &x.Who)
 		state.VisitStructs(v, "stays", &x.Stays)
 		state.VisitStructs(v, "zones", &x.Zones)
 		d.Fields(1).Int((*int64)(&x.Heard))
+		if d.Level() >= feature.ScanPauses && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Doubted))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(24).AddStruct(true, &x.Who).AddStructs(len(x.Stays), func(i int) state.Visitable { return &x.Stays[i] }).
 			AddStructs(len(x.Zones), func(i int) state.Visitable { return &x.Zones[i] })
+		if b.Level() >= feature.ScanPauses && (x.Doubted != 0) {
+			b.Add(9)
+		}
 	} else {
 		state.VisitStruct(v, "who", &x.Who)
 		state.VisitStructs(v, "stays", &x.Stays)
 		state.VisitStructs(v, "zones", &x.Zones)
 		v.Time("heard", &x.Heard)
+		if v.Level() >= feature.ScanPauses && state.VisitsRare(v, x.Doubted != 0) {
+			v.Time("doubted", &x.Doubted)
+		}
 	}
 }
 
@@ -274,14 +286,26 @@ func (x *Assistance) Visit(v state.Visitor) {
 func (x *Waiting) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Struct(e, &x.Fact).Int(int64(x.Heard)))
+		if e.Level() >= feature.ScanPauses && (x.Postponed != 0) {
+			e.End(e.Fields(1).Int(int64(x.Postponed)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "fact", &x.Fact)
 		d.Fields(1).Int((*int64)(&x.Heard))
+		if d.Level() >= feature.ScanPauses && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Postponed))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(14).AddStruct(true, &x.Fact)
+		if b.Level() >= feature.ScanPauses && (x.Postponed != 0) {
+			b.Add(9)
+		}
 	} else {
 		state.VisitStruct(v, "fact", &x.Fact)
 		v.Time("heard", &x.Heard)
+		if v.Level() >= feature.ScanPauses && state.VisitsRare(v, x.Postponed != 0) {
+			v.Time("postponed", &x.Postponed)
+		}
 	}
 }
 

@@ -53,27 +53,28 @@ type Rule uint32
 
 // The rules.
 const (
-	Required  Rule = 1 << iota
-	ID             // part of the id of reference data, whose Kafka key is type/id
-	Key            // a name that rows are stored under, and therefore shorter
-	Exact          // taken as it is spelled
-	Channel        // a channel class
-	Currency       // ISO 4217
-	GTIN           // a GS1 number with its check digit
-	EPC            // an RFID tag in any notation
-	Beacon         // a beacon's name, or a part of it
-	Quantity       // a number of units, above 0
-	Zero           // a quantity may be 0
-	Signed         // may be below 0
-	Negative       // must be below 0
-	UnitPrice      // counts towards the amount of its line
-	Priced         // each line needs its unit price
-	Mangled        // identifiers may be what a spreadsheet makes of a long number
-	Discounts      // a line's unit price may be below 0
-	Till           // a line's quantity may be below 0, and a discount needs no SKU
-	Refund         // the quantities of all lines may have a minus sign, which is dropped
-	Lower          // put into lower case
-	Words          // matched with the words of [Tags.VocabularyName]
+	Required   Rule = 1 << iota
+	ID              // part of the id of reference data, whose Kafka key is type/id
+	Key             // a name that rows are stored under, and therefore shorter
+	Exact           // taken as it is spelled
+	Channel         // a channel class
+	Currency        // ISO 4217
+	GTIN            // a GS1 number with its check digit
+	EPC             // an RFID tag in any notation
+	Beacon          // a beacon's name, or a part of it
+	Quantity        // a number of units, above 0
+	Zero            // a quantity may be 0
+	Signed          // may be below 0
+	Negative        // must be below 0
+	UnitPrice       // counts towards the amount of its line
+	Priced          // each line needs its unit price
+	Mangled         // identifiers may be what a spreadsheet makes of a long number
+	Discounts       // a line's unit price may be below 0
+	Till            // a line's quantity may be below 0, and a discount needs no SKU
+	Refund          // the quantities of all lines may have a minus sign, which is dropped
+	Lower           // put into lower case
+	Words           // matched with the words of [Tags.VocabularyName]
+	Unmeasured      // a negative signal strength may also be 0 or 127, which mean unknown
 
 	formats = Exact | Channel | Currency | GTIN | EPC | Beacon | Lower | Words
 )
@@ -96,7 +97,7 @@ var rules = []word{
 	{"channel", Text}, {"currency", Text}, {"gtin", Text}, {"epc", Text}, {"beacon", Text},
 	{"quantity", Integer}, {"zero", Integer}, {"signed", Integer | Decimal}, {"negative", Decimal}, {"unit_price", Decimal},
 	{"priced", Lines}, {"mangled", Identifiers}, {"discounts", Lines}, {"till", Lines}, {"refund", Lines},
-	{"lower", Text}, {"words", Text},
+	{"lower", Text}, {"words", Text}, {"unmeasured", Decimal},
 }
 
 func (c Class) String() string { return classes[c].name }
@@ -150,6 +151,8 @@ func Parse(tag reflect.StructTag, kind Kind) (Tags, error) {
 		return t, fmt.Errorf("a string of the privacy class %s accepts only the rule 'required'", t.Class)
 	case t.Has(Zero) && !t.Has(Quantity):
 		return t, errors.New("the rule zero needs the rule quantity: other numbers may be 0 anyway")
+	case t.Has(Unmeasured) && !t.Has(Negative):
+		return t, errors.New("the rule unmeasured needs the rule negative: other decimals may be 0 or 127 anyway")
 	}
 	if t.Has(ID) {
 		t.Rules |= Required

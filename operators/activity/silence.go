@@ -1,0 +1,80 @@
+package activity
+
+import (
+	"cmp"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// This file decides how long a stay lasts without a signal. Phones pause their scans to save power, stores have dead
+// spots, and apps upload pings in batches.
+
+const (
+	minSilence = 3 * state.Minute // covers a dead spot, or a phone that goes into the background
+	// maxSilence covers a lost scan of a phone that scans every two minutes. With the watermark's lateness and the way
+	// out of the door, the end of a visit is still known within five minutes.
+	maxSilence      = 260 * state.Second
+	districtSilence = 5 * state.Minute // districts have gaps between their beacons
+	// learningTime is how long a stay must last until its pauses show how the phone scans.
+	learningTime = 2 * state.Minute
+	// settlingTime is how long a new scan gets to hear all beacons, before it may change the zone.
+	settlingTime = 2 * state.Second
+
+	maxUploadDelay = 10 * state.Minute // older pings are a replay
+	uploadSlack    = 10 * state.Second // uploads are not exactly regular
+)
+
+// followScan notes a second with a measured reading, which begins a new scan if it follows a pause.
+func (m *Detector) followScan(at *site, now state.Time) {
+	before := cmp.Or(m.Measured, m.Last) // earlier levels stored only measured readings
+	m.Measured = now
+	if m.Began == 0 {
+		m.Began = now
+	} else if now-before > at.maxScanGap {
+		m.Settles = now + min(before-m.Began, settlingTime) // a phone with short scans can't wait
+		m.Began = now
+		if m.State == stateEntering {
+			m.State = stateOutside
+		}
+	}
+}
+
+// lastNear returns when the stay ends if the signal does not return.
+func (m *Detector) lastNear() state.Time {
+	if m.State == stateLeaving {
+		return m.Since
+	}
+	return m.Last
+}
+
+// deadline returns the last event time at which a reading continues what the detector has seen.
+func (m *Detector) deadline(at *site) state.Time {
+	near := m.lastNear()
+	if !m.isPresent() || near-m.Entered < learningTime {
+		return near + at.maxSilence
+	}
+	return near + min(at.minSilence+2*m.Pause, at.maxSilence)
+}
+
+// noteDelay learns from a ping how long the device holds its pings back.
+func (t *Track) noteDelay(c operators.Context) {
+	t.Delay = max(t.Delay, min(c.LogTime()-c.EventTime(), maxUploadDelay))
+}
+
+// isPrompt reports whether the device's pings have all arrived in time for the watermark.
+func (t *Track) isPrompt() bool { return t.Delay <= maxDisorder }
+
+// awaitUpload returns how long the device's next batch may still take, or 0. Other devices move the watermark, so it
+// says nothing about such a batch.
+func (t *Track) awaitUpload(c operators.Context, at *site) state.Time {
+	m := &t.Detector
+	deadline, near := m.deadline(at), m.lastNear()
+	if t.isPrompt() || t.Heard > deadline { // a batch that was sent after the deadline has covered the whole silence
+		return 0
+	}
+	// Wait for all readings up to the deadline, if the end is then still known in time. Always wait for the next scan.
+	allReadings := min(deadline+t.Delay, near+at.maxSilence)
+	nextScan := min(near+m.Pause, t.Heard) + t.Delay
+	return max(0, max(allReadings, nextScan)+uploadSlack-c.LogTime())
+}

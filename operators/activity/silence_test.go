@@ -1,0 +1,229 @@
+package activity_test
+
+import (
+	"flag"
+	"fmt"
+	"slices"
+	"testing"
+
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/state"
+)
+
+var (
+	crowdScale = flag.Int("crowd.scale", 1, "multiplies the number of simulated people")
+	crowdSeed  = flag.Uint64("crowd.seed", 1, "seed of the simulated people")
+)
+
+// crowdSize takes more people where they send few pings.
+func crowdSize(p *phone) int { return *crowdScale * min(20*p.least/p.scan, 200) }
+
+// visitFigures are shares of the visitors, and the median seconds until the arrival is reported.
+type visitFigures struct {
+	once, onceInTime, missed float64
+	arrival                  int64
+}
+
+func (f visitFigures) String() string {
+	return fmt.Sprintf("once %.3f, in time %.3f, missed %.3f, arrival %d s", f.once, f.onceInTime, f.missed, f.arrival)
+}
+
+func measureVisits(people []person) (f visitFigures) {
+	var waits []state.Time
+	share := 1 / float64(len(people))
+	for _, p := range people {
+		if len(p.started) > 0 {
+			waits = append(waits, p.started[0]-p.arrives)
+		}
+		switch len(p.finished) {
+		case 0:
+			f.missed += share
+		case 1:
+			f.once += share
+			if after := p.finished[0] - p.leaves; after >= 0 && after <= 5*state.Minute {
+				f.onceInTime += share
+			}
+		}
+	}
+	if slices.Sort(waits); len(waits) > 0 {
+		f.arrival = int64(waits[len(waits)/2] / state.Second)
+	}
+	return f
+}
+
+func TestVisitsCountOnce(t *testing.T) {
+	for _, p := range phones {
+		t.Run(p.name, func(t *testing.T) {
+			before := runCrowd(t, feature.ScanPauses-1, *crowdSeed, &p, crowdSize(&p), drawVisit)
+			people := runCrowd(t, feature.ScanPauses, *crowdSeed, &p, crowdSize(&p), drawVisit)
+			got := measureVisits(people)
+			t.Logf("%d visits: %v; at the level before: %v", len(people), got, measureVisits(before))
+			if got.onceInTime < 0.9499 {
+				t.Errorf("%.3f of the visits count once and end within five minutes; want 0.95", got.onceInTime)
+			}
+			for i, old := range before {
+				if now := people[i].started; len(old.started) > 0 && (len(now) == 0 || now[0] > old.started[0]) {
+					t.Errorf("visitor %d is reported at %v; want %s, as at the level before", i, now, old.started[0])
+				}
+			}
+		})
+	}
+}
+
+func TestPassersByCountNoMoreOften(t *testing.T) {
+	for _, p := range phones {
+		t.Run(p.name, func(t *testing.T) {
+			var announced, counted [2]int
+			n := 200 * *crowdScale
+			for i := range 2 {
+				for _, who := range runCrowd(t, uint64(feature.ScanPauses-1+i), *crowdSeed, &p, n, drawPasses) {
+					announced[i] += len(who.started)
+					counted[i] += len(who.finished)
+				}
+			}
+			t.Logf("%d passers-by, before and now: announced %v, counted %v", n, announced, counted)
+			if counted[1] > counted[0] || announced[1] > announced[0] {
+				t.Errorf("before and now: announced %v, counted %v; want no rise", announced, counted)
+			}
+		})
+	}
+}
+
+// pingAt is a ping of a script. Times are seconds.
+type pingAt struct {
+	at, comes int
+	beacon    string
+	dbm       int
+}
+
+// every returns a prompt ping for each step from one second up to another.
+func every(step, from, to, dbm int) (pings []pingAt) {
+	for s := from; s <= to; s += step {
+		pings = append(pings, pingAt{s, s, "B1", dbm})
+	}
+	return pings
+}
+
+// uploaded holds pings back until the next multiple of a period.
+func uploaded(period int, pings []pingAt) []pingAt {
+	for i := range pings {
+		pings[i].comes = (pings[i].at/period + 1) * period
+	}
+	return pings
+}
+
+func reversed(pings []pingAt) []pingAt {
+	slices.Reverse(pings)
+	return pings
+}
+
+func ofHats(pings []pingAt) []pingAt {
+	for i := range pings {
+		pings[i].beacon = "B2"
+	}
+	return pings
+}
+
+func inScans(pings []pingAt) []pingAt {
+	return slices.DeleteFunc(pings, func(p pingAt) bool { return p.at%30 >= 10 })
+}
+
+func TestSilenceAndUnknownStrengths(t *testing.T) {
+	join := slices.Concat[[]pingAt]
+	for _, c := range []struct {
+		name  string
+		pings []pingAt
+		want  string // kind, event times and log time of each fact, other than of the zone of the shoes
+	}{
+		{"10 s in 30, sent at once", uploaded(130, inScans(every(1, 0, 129, -58))),
+			"[visit.started 0 at 130 visit.ended 0-129 at 399]"},
+		{"a batch that begins with the newest", reversed(uploaded(130, inScans(every(1, 0, 129, -58)))),
+			"[visit.started 127 at 130 visit.ended 0-129 at 399]"},
+		{"a phone without pauses ends sooner", every(1, 0, 200, -60),
+			"[visit.started 0 at 2 visit.ended 0-200 at 395]"},
+		{"the longest dead spot", join(every(1, 0, 200, -60), every(1, 382, 390, -60)),
+			"[visit.started 0 at 2 visit.ended 0-390 at 663]"},
+		{"a second longer", join(every(1, 0, 200, -60), every(1, 383, 390, -60)),
+			"[visit.started 0 at 2 visit.ended 0-200 at 420 visit.started 383 at 420 visit.ended 383-390 at 663]"},
+		{"one ping a minute, three of them lost", join(every(60, 0, 180, -68), every(60, 420, 480, -68)),
+			"[visit.started 0 at 120 visit.ended 0-480 at 753]"},
+		{"uploads every five minutes", uploaded(300, every(1, 0, 899, -60)),
+			"[visit.started 0 at 300 visit.ended 0-899 at 1210]"},
+		{"passing twice", join(every(1, 0, 1, -58), every(1, 60, 61, -58)), "[]"},
+		{"passing three times, far away between", join(every(60, 0, 120, -58), every(60, 30, 90, -88)), "[]"},
+		{"barely strong enough", every(1, 0, 7, -68), "[visit.started 0 at 2 visit.withdrawn 0-0 at 280]"},
+		{"lucky readings next door", join(every(20, 0, 100, -60), every(40, 120, 600, -84), every(40, 180, 600, -74)),
+			"[visit.started 0 at 40 visit.ended 0-100 at 400]"},
+		{"unknown strengths begin nothing",
+			join(every(1, 0, 1, -50), every(1, 2, 100, 0), every(1, 101, 200, 127)), "[]"},
+		{"unknown strengths keep a visit and its zone",
+			join(every(1, 0, 9, -69), ofHats(every(1, 10, 300, 0)), ofHats(every(1, 301, 600, 127))),
+			"[visit.started 0 at 2 visit.ended 0-600 at 795]"},
+		{"an unknown strength hides no known one", join(every(1, 0, 2, 0), every(1, 0, 2, -60), every(1, 0, 2, 0)),
+			"[visit.started 0 at 2 visit.ended 0-2 at 275]"},
+		{"a scan's first ping changes no zone", join(inScans(every(1, 0, 9, -60)), ofHats(every(1, 30, 30, -70)),
+			every(1, 31, 39, -60)), "[visit.started 0 at 2 visit.ended 0-39 at 312]"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s, got := newStore(t, feature.ScanPauses), []string{}
+			second := func(at state.Time) int64 { return int64((at - start) / state.Second) }
+			s.onFact = func(_ string, f *event.Fact) {
+				times := fmt.Sprint(second(f.Time))
+				if f.Until != 0 {
+					times += fmt.Sprint("-", second(f.Until))
+				}
+				if f.Zone != "shoes" {
+					got = append(got, fmt.Sprintf("%s %s at %d", f.Kind, times, second(s.rig.Now())))
+				}
+			}
+			slices.SortStableFunc(c.pings, func(a, b pingAt) int { return a.comes - b.comes })
+			for _, p := range c.pings {
+				s.waitUntil(start + state.Time(p.comes)*state.Second)
+				ping := &event.BeaconPing{Device: "d1", RSSI: state.Decimal(p.dbm) * state.One}
+				ping.Beacon.UUID = p.beacon
+				heardAt := start + state.Time(p.at)*state.Second
+				s.take(s.rig.Tell("beacon.ping", ping, operatortest.Envelope{Time: heardAt}))
+			}
+			s.waitUntil(s.rig.Now() + 10*state.Minute)
+			if fmt.Sprint(got) != c.want {
+				t.Errorf("facts = %v; want %s", got, c.want)
+			}
+		})
+	}
+}
+
+func TestVisitContinuesThroughUpgrade(t *testing.T) {
+	s, ended := newStore(t, feature.ScanPauses-1), []event.Fact{}
+	s.onFact = func(_ string, f *event.Fact) {
+		if f.Kind == event.FactVisitEnded {
+			ended = append(ended, *f)
+		}
+	}
+	for _, p := range slices.Concat(every(1, 0, 60, -69), every(1, 160, 170, -72)) {
+		s.waitUntil(start + state.Time(p.at)*state.Second)
+		ping := &event.BeaconPing{Device: "d1", RSSI: state.Decimal(p.dbm) * state.One}
+		ping.Beacon.UUID = p.beacon
+		s.take(s.rig.Tell("beacon.ping", ping, operatortest.Envelope{}))
+		if p.at == 60 {
+			if err := s.rig.Raise(feature.ScanPauses); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	s.waitUntil(start + 10*state.Minute)
+	if len(ended) != 1 || ended[0].Time != start || ended[0].Until != start+170*state.Second {
+		t.Errorf("visits = %+v; want one of 170 s", ended)
+	}
+}
+
+func TestUnknownStrengthIsIgnoredBeforeItsLevel(t *testing.T) {
+	for _, dbm := range []state.Decimal{-60, 0, 127} {
+		ping := event.BeaconPing{RSSI: dbm * state.One}
+		before, now := ping.IsIgnoredAt(feature.ScanPauses-1), ping.IsIgnoredAt(feature.ScanPauses)
+		if before != (dbm >= 0) || now {
+			t.Errorf("%s dBm is ignored before the level: %t, and at it: %t", ping.RSSI, before, now)
+		}
+	}
+}
