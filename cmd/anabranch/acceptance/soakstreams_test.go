@@ -9,8 +9,8 @@ import (
 	"anabranch.dev/topology/retail"
 )
 
-// visitEndsWithin is the age at which a visit must have ended. That takes about half a minute.
-const visitEndsWithin = 2 * time.Minute
+// visitEndsWithin is the age at which a visit must have ended. That takes four and a half minutes.
+const visitEndsWithin = 6 * time.Minute
 
 // published is what the output topics have said, but for allocations and dead letters.
 type published struct {

@@ -102,8 +102,10 @@ func (s *Shop) HandleOffer(alert, staff string, causes []string) {
 
 // A crowd of anonymous visitors comes and goes, so that the stores have more visits than sales.
 const (
-	crowdEvery = 3   // ticks
-	crowdSize  = 301 // distinct phones, which come in turn and each time to the next store
+	crowdEvery = 3 // ticks
+	// Distinct phones, which come in turn and each time to another store. A phone returns to a store after six minutes,
+	// when its last visit there has ended.
+	crowdSize = 401
 )
 
 // crowdPingsAt returns the pings of a tick. Each visitor is heard three times, more than a second apart.
