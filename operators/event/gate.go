@@ -78,10 +78,19 @@ type TransferScanned struct {
 	Time     state.Time `v:"time"`
 }
 
+// TagTaken ("tag.taken", gates → SKU) says that an alert names a tag as unsold, or no longer does.
+type TagTaken struct {
+	EPC         string     `v:"epc"`
+	Location    string     `v:"location"`
+	Time        state.Time `v:"time"` // of the exit read
+	IsWithdrawn bool       `v:"withdrawn"`
+}
+
 // Kinds of stock alerts from gates.
 const (
 	AlertUnsoldExit       = "unsold_exit"       // unsold tags have passed an exit
 	AlertDeliveryMismatch = "delivery_mismatch" // a dock door and a document differ
+	AlertTillsOffline     = "pos_offline"       // goods keep leaving, but no sale arrives
 )
 
 // GateReport is what an exit or a dock door adds to a [StockAlert].
@@ -92,6 +101,23 @@ type GateReport struct {
 	Movement string `v:"movement"`
 	// For `delivery_mismatch`, up to 500 SKUs whose quantity differs from the document.
 	Differences []DeliveryDifference `v:"differences"`
+
+	// For `unsold_exit`, why the alert was raised.
+	Evidence *ExitEvidence `v:"evidence" since:"feature.ExitEvidence" rare:"true"`
+}
+
+// ExitEvidence explains an `unsold_exit` alert. It describes the tag with the strongest signal.
+type ExitEvidence struct {
+	Because string        `v:"because"`  // the evidence in words
+	Time    state.Time    `v:"time"`     // when the first tag passed the exit
+	RSSI    state.Decimal `v:"rssi_dbm"` // the tag's peak signal strength, or 0 if the reader reports none in dBm
+	Reads   int64         `v:"reads"`    // how often the exit read the tag as it passed
+	// On how many earlier occasions the exit has recently read the tag.
+	EarlierSightings int64 `v:"earlier_sightings"`
+	// How long the alert waited for late sales, or 0 if it was raised immediately.
+	Waited state.Time `v:"waited_us"`
+	// True if the alert waited because the location's POS appeared to be offline.
+	WereTillsOffline bool `v:"pos_offline"`
 }
 
 // DeliveryDifference is an SKU of which a dock door saw less or more than a document says.
@@ -110,10 +136,19 @@ type AlertRevised struct {
 	Kind     string `v:"kind"`     // the alert's kind: `unsold_exit` or `delivery_mismatch`
 	Location string `v:"location"` // the location
 	Document string `v:"document"` // the delivery number, if any
-	// In `alert.extended`, additional unsold tags; in `alert.withdrawn`, tags that turned out to be sold.
+	// In `alert.extended`, additional unsold tags; in `alert.withdrawn`, tags that were not stolen.
 	Tags      []Tag `v:"tags"`
 	Remaining int64 `v:"remaining"` // the number of tags that are still unsold; if it is 0, the whole alert is withdrawn
+
+	// Why tags are withdrawn. `sold`: a sale, shipment or transfer explains them. `seen_again`: they are in the store.
+	Reason string `v:"reason" since:"feature.ExitEvidence" rare:"true"`
 }
+
+// Reasons for which tags are withdrawn from an alert.
+const (
+	WithdrawnSold      = "sold"
+	WithdrawnSeenAgain = "seen_again"
+)
 
 // DeliveryConfirmed ("delivery.confirmed") reports that the RFID tags read at a dock door exactly match a delivery or
 // transfer document.

@@ -44,7 +44,7 @@ type EpochRead struct {
 	Antenna int64         `v:"antenna"`
 	Epoch   int64         `v:"epoch"`                              // since 1970, on the reader's clock
 	Count   int64         `v:"count"`                              // reads folded into it
-	RSSI    state.Decimal `v:"rssi_dbm"`                           // of the first; 0: not reported
+	RSSI    state.Decimal `v:"rssi_dbm"`                           // the strongest; 0: not reported
 	Gone    bool          `v:"gone" since:"feature.TagDepartures"` // the last of them says that the tag has left the antenna
 }
 
@@ -66,6 +66,17 @@ type TagPassed struct {
 	Time     state.Time `v:"time"`
 	Pool     string     `v:"pool"` // if the antenna names one
 	Sold     bool       `v:"sold"` // by its latest [TagMarked]
+
+	Signal Signal `v:"signal" since:"feature.ExitEvidence"` // at an exit
+}
+
+// TagFound ("tag.found", tag or count session → checkout → gates) says that a tag which was sold, or was read at an exit,
+// has been read inside a location.
+type TagFound struct {
+	Tag      Tag        `v:"tag"`
+	Location string     `v:"location"`
+	Time     state.Time `v:"time"`
+	Sold     state.Time `v:"sold"` // set by the checkout
 }
 
 // TagMarked ("tag.marked", gate → tag) marks a tag as sold or returned. The latest mark holds.
@@ -85,6 +96,8 @@ type TagSighted struct {
 	Session  string     `v:"session"` // of a handheld
 	Time     state.Time `v:"time"`
 	Gone     bool       `v:"gone"` // it has left the location
+
+	Signal Signal `v:"signal" since:"feature.ExitEvidence"` // at an exit or in a session
 }
 
 // ReaderAssigned ("reader.assigned", count session → reader) gives a handheld's reads to a
@@ -114,6 +127,10 @@ type TagCounted struct {
 	Zone    string     `v:"zone"`
 	Time    state.Time `v:"time"`
 	LeftOut string     `v:"left_out" since:"feature.CountLeftOut"` // why it is no unit of stock; empty: it is one
+
+	Signal Signal `v:"signal" since:"feature.CountEvidence"`
+	// WasGone is set if the tag is marked as sold, or if an exit has read it lately.
+	WasGone bool `v:"was_gone" since:"feature.ExitEvidence" rare:"true"`
 }
 
 // Reasons for which a count leaves a tag out.

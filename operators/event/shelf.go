@@ -8,8 +8,8 @@ import (
 	"anabranch.dev/state"
 )
 
-// CountStarted ("count.started") starts an RFID count session. Tagged products in its scope count as zero unless a
-// handheld reads them.
+// CountStarted ("count.started") starts an RFID count session. Handhelds are expected to read every tagged product in
+// its scope.
 type CountStarted struct {
 	_ operators.Input `type:"count.started"`
 
@@ -66,6 +66,17 @@ type Tally struct {
 	Seen    ZoneTags   `v:"seen"`
 	First   state.Time `v:"first"` // sighting
 	Last    state.Time `v:"last"`
+
+	Hashes    []byte `v:"hashes" since:"feature.CountEvidence" rare:"true"`    // of its tags; see [MaxHashedTags]
+	Strongest int64  `v:"strongest" since:"feature.CountEvidence" rare:"true"` // [Signal.Level]; 0: no RSSI
+	// IsFaint is set if the tags were read so weakly that they may be in a neighbouring zone.
+	IsFaint bool `v:"faint" since:"feature.CountEvidence" rare:"true"`
+}
+
+// PoolHashes are the tags of one item that a session saw in the zones of a pool.
+type PoolHashes struct {
+	Pool   string `v:"pool"`
+	Hashes []byte `v:"hashes"` // see [MaxHashedTags]
 }
 
 // ItemCounted ("item.counted", shelf → SKU) is what a session saw of an SKU, which may be nothing.
@@ -78,6 +89,10 @@ type ItemCounted struct {
 	Last  state.Time `v:"last"`
 
 	CategorySeen bool `v:"category_seen"` // the location has tags of the product's category
+
+	Hashes []PoolHashes `v:"hashes" since:"feature.CountEvidence" rare:"true"`
+	// MissRate is the share of tags that the session has missed where the SKU lies. It is 0 until the session knows.
+	MissRate state.Decimal `v:"miss_rate" since:"feature.CountEvidence" rare:"true"`
 }
 
 // ItemCompared ("item.compared", SKU or shelf → session) answers [ItemCounted]. The item is not
@@ -86,11 +101,38 @@ type ItemCompared struct {
 	Item   ShelfItem `v:"item"`
 	Booked bool      `v:"booked"` // the book was changed
 	Fault  string    `v:"fault"`  // code if the count could not be used
+
+	Reads []ZoneReads `v:"reads" since:"feature.CountEvidence" rare:"true"`
+	// Deferred is the question itself if the SKU is short of tags. The session asks again when it knows its miss rate.
+	Deferred *ItemCounted `v:"deferred" since:"feature.CountEvidence" rare:"true"`
 }
+
+// ZoneReads is how many of an SKU's units a session has missed in a zone. Units that the previous count had missed too
+// are not expected.
+type ZoneReads struct {
+	Zone     string `v:"zone"` // empty: not known
+	Expected int64  `v:"expected"`
+	Missed   int64  `v:"missed"`
+}
+
+// CountRated ("count.rated", session → shelf → gates) is how well a location's handhelds read tags. A session sends its
+// own figures, and the shelf passes on the sums of recent sessions.
+type CountRated struct {
+	Expected int64      `v:"expected"`
+	Missed   int64      `v:"missed"`
+	Sessions int64      `v:"sessions"`
+	Time     state.Time `v:"time"`     // the end of the latest session
+	Doubtful []string   `v:"doubtful"` // the zones in which that session missed unusually many tags
+}
+
+// AlertCountIncomplete is the kind of stock alert for a count session that has not covered its scope.
+const AlertCountIncomplete = "count_incomplete"
 
 // CountDistributed ("count.distributed", shelf → session) says how many [ItemCompared] to expect.
 type CountDistributed struct {
 	Items int64 `v:"items"`
+
+	Earlier *CountRated `v:"earlier" since:"feature.CountEvidence" rare:"true"` // the location's recent sessions
 }
 
 // ItemSeen ("item.seen", shelf → SKU) is all that fixed readers now see of an SKU at a location.
@@ -117,6 +159,9 @@ type ShelfItem struct {
 	Differences []Difference `v:"differences"`
 	// Since is the units that came after the count, less those that left. Seen + Since are there now.
 	Since int64 `v:"since" since:"feature.UnitsSinceCount"`
+
+	// Unconfirmed is the units that the last count has missed, but that are presumed to be there.
+	Unconfirmed int64 `v:"unconfirmed" since:"feature.CountEvidence" rare:"true"`
 }
 
 // Difference is something to look for in a zone.
@@ -131,6 +176,9 @@ type Difference struct {
 	Found    int64  `v:"found"`
 	Home     string `v:"home"`    // misplaced: the zone where it belongs
 	Lasting  bool   `v:"lasting"` // it was alerted
+
+	// Unconfirmed is the part of Units that the read rate can explain. Those units are still promised.
+	Unconfirmed int64 `v:"unconfirmed" since:"feature.CountEvidence" rare:"true"`
 }
 
 // Kinds of differences.

@@ -227,15 +227,17 @@ type StockAlert struct {
 	Location string `v:"location"` // the location, for all kinds but `price_diverges`
 	Pool     string `v:"pool"`     // the stock pool. RFID alerts set it only if the tags' pool is unambiguous
 	// For `discrepancy` and `delivery_mismatch`, the quantity according to system inventory or the document. For
-	// `supply_*` alerts, the backordered units.
+	// `supply_*` alerts, the backordered units. For `count_incomplete`, the tags that the count should have read.
 	Expected int64 `v:"expected"`
 	// For `discrepancy` and `delivery_mismatch`, the actual quantity. For `supply_*` alerts, the backordered units that
 	// scheduled deliveries still cover. For `misplaced` and `unsold_exit`, the number of tags. If an `unsold_exit` has
-	// over 500 tags, the rest follow in `alert.extended`.
+	// over 500 tags, the rest follow in `alert.extended`. For `count_incomplete`, the tags that the count read. For
+	// `pos_offline`, the unpaid departures since the last sale.
 	Found int64 `v:"found"`
 	// For `discrepancy` and `delivery_mismatch`, the count, transfer or delivery number, if any. For `supply_*` alerts,
 	// the supplier order number. Return alerts have `ORDER/DOCUMENT` for a return with an order, the return's
-	// `document` for a return without an order, and `receipt/RECEIPT` for goods returned on a POS receipt.
+	// `document` for a return without an order, and `receipt/RECEIPT` for goods returned on a POS receipt. For
+	// `count_incomplete`, the count session.
 	Document string `v:"document"`
 	// For `out_of_stock`, `below_safety`, `bundle_stock`, `replenish` and `slow_seller`, the free units in this stock
 	// pool.

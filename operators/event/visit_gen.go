@@ -2676,21 +2676,67 @@ func (x *TransferScanned) Visit(v state.Visitor) {
 	}
 }
 
+func (x *TagTaken) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.EPC).String(x.Location).Int(int64(x.Time)).Bool(x.IsWithdrawn))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.EPC).String(&x.Location).Int((*int64)(&x.Time)).Bool(&x.IsWithdrawn)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20 + len(x.EPC) + len(x.Location))
+	} else {
+		v.String("epc", &x.EPC)
+		v.String("location", &x.Location)
+		v.Time("time", &x.Time)
+		v.Bool("withdrawn", &x.IsWithdrawn)
+	}
+}
+
 func (x *GateReport) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).Structs(e, len(x.Tags), func(i int) state.Visitable { return &x.Tags[i] }).String(x.Movement).
 			Structs(e, len(x.Differences), func(i int) state.Visitable { return &x.Differences[i] }))
+		if e.Level() >= feature.ExitEvidence && (x.Evidence != nil) {
+			e.End(e.Fields(1).Optional(e, x.Evidence != nil, x.Evidence))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "tags", &x.Tags)
 		d.Fields(1).String(&x.Movement)
 		state.VisitStructs(v, "differences", &x.Differences)
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			state.VisitOptional(v, "evidence", &x.Evidence)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(15+len(x.Movement)).AddStructs(len(x.Tags), func(i int) state.Visitable { return &x.Tags[i] }).
 			AddStructs(len(x.Differences), func(i int) state.Visitable { return &x.Differences[i] })
+		if b.Level() >= feature.ExitEvidence && (x.Evidence != nil) {
+			b.Add(5).AddStruct(x.Evidence != nil, x.Evidence)
+		}
 	} else {
 		state.VisitStructs(v, "tags", &x.Tags)
 		v.String("movement", &x.Movement)
 		state.VisitStructs(v, "differences", &x.Differences)
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Evidence != nil) {
+			state.VisitOptional(v, "evidence", &x.Evidence)
+		}
+	}
+}
+
+func (x *ExitEvidence) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Because).Int(int64(x.Time)).Int(int64(x.RSSI)).Int(x.Reads).Int(x.EarlierSightings).Int(int64(x.Waited)).Bool(x.WereTillsOffline))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.Because).Int((*int64)(&x.Time)).Int((*int64)(&x.RSSI)).Int(&x.Reads).Int(&x.EarlierSightings).Int((*int64)(&x.Waited)).
+			Bool(&x.WereTillsOffline)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(51 + len(x.Because))
+	} else {
+		v.String("because", &x.Because)
+		v.Time("time", &x.Time)
+		v.Decimal("rssi_dbm", &x.RSSI)
+		v.Int("reads", &x.Reads)
+		v.Int("earlier_sightings", &x.EarlierSightings)
+		v.Time("waited_us", &x.Waited)
+		v.Bool("pos_offline", &x.WereTillsOffline)
 	}
 }
 
@@ -2714,12 +2760,21 @@ func (x *AlertRevised) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Alert).String(x.Kind).String(x.Location).String(x.Document).
 			Structs(e, len(x.Tags), func(i int) state.Visitable { return &x.Tags[i] }).Int(x.Remaining))
+		if e.Level() >= feature.ExitEvidence && (x.Reason != "") {
+			e.End(e.Fields(1).String(x.Reason))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Alert).String(&x.Kind).String(&x.Location).String(&x.Document)
 		state.VisitStructs(v, "tags", &x.Tags)
 		d.Fields(1).Int(&x.Remaining)
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Reason)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(34+len(x.Alert)+len(x.Kind)+len(x.Location)+len(x.Document)).AddStructs(len(x.Tags), func(i int) state.Visitable { return &x.Tags[i] })
+		if b.Level() >= feature.ExitEvidence && (x.Reason != "") {
+			b.Add(5 + len(x.Reason))
+		}
 	} else {
 		v.String("alert", &x.Alert)
 		v.String("kind", &x.Kind)
@@ -2727,6 +2782,9 @@ func (x *AlertRevised) Visit(v state.Visitor) {
 		v.String("document", &x.Document)
 		state.VisitStructs(v, "tags", &x.Tags)
 		v.Int("remaining", &x.Remaining)
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Reason != "") {
+			v.String("reason", &x.Reason)
+		}
 	}
 }
 
@@ -6851,11 +6909,20 @@ func (x *Tag) Visit(v state.Visitor) {
 func (x *TagPassed) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).Struct(e, &x.Tag).String(x.Location).String(x.Zone).String(x.Role).String(x.Reader).Int(int64(x.Time)).String(x.Pool).Bool(x.Sold))
+		if e.Level() >= feature.ExitEvidence {
+			e.End(e.Fields(1).Struct(e, &x.Signal))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "tag", &x.Tag)
 		d.Fields(7).String(&x.Location).String(&x.Zone).String(&x.Role).String(&x.Reader).Int((*int64)(&x.Time)).String(&x.Pool).Bool(&x.Sold)
+		if d.Level() >= feature.ExitEvidence {
+			state.VisitStruct(v, "signal", &x.Signal)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(40+len(x.Location)+len(x.Zone)+len(x.Role)+len(x.Reader)+len(x.Pool)).AddStruct(true, &x.Tag)
+		if b.Level() >= feature.ExitEvidence {
+			b.Add(5).AddStruct(true, &x.Signal)
+		}
 	} else {
 		state.VisitStruct(v, "tag", &x.Tag)
 		v.String("location", &x.Location)
@@ -6865,6 +6932,25 @@ func (x *TagPassed) Visit(v state.Visitor) {
 		v.Time("time", &x.Time)
 		v.String("pool", &x.Pool)
 		v.Bool("sold", &x.Sold)
+		if v.Level() >= feature.ExitEvidence {
+			state.VisitStruct(v, "signal", &x.Signal)
+		}
+	}
+}
+
+func (x *TagFound) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Struct(e, &x.Tag).String(x.Location).Int(int64(x.Time)).Int(int64(x.Sold)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "tag", &x.Tag)
+		d.Fields(3).String(&x.Location).Int((*int64)(&x.Time)).Int((*int64)(&x.Sold))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28+len(x.Location)).AddStruct(true, &x.Tag)
+	} else {
+		state.VisitStruct(v, "tag", &x.Tag)
+		v.String("location", &x.Location)
+		v.Time("time", &x.Time)
+		v.Time("sold", &x.Sold)
 	}
 }
 
@@ -6885,11 +6971,20 @@ func (x *TagSighted) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).Struct(e, &x.Tag).String(x.Location).String(x.Zone).String(x.Pool).String(x.Role).String(x.Reader).String(x.Session).Int(int64(x.Time)).
 			Bool(x.Gone))
+		if e.Level() >= feature.ExitEvidence {
+			e.End(e.Fields(1).Struct(e, &x.Signal))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "tag", &x.Tag)
 		d.Fields(8).String(&x.Location).String(&x.Zone).String(&x.Pool).String(&x.Role).String(&x.Reader).String(&x.Session).Int((*int64)(&x.Time)).Bool(&x.Gone)
+		if d.Level() >= feature.ExitEvidence {
+			state.VisitStruct(v, "signal", &x.Signal)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(45+len(x.Location)+len(x.Zone)+len(x.Pool)+len(x.Role)+len(x.Reader)+len(x.Session)).AddStruct(true, &x.Tag)
+		if b.Level() >= feature.ExitEvidence {
+			b.Add(5).AddStruct(true, &x.Signal)
+		}
 	} else {
 		state.VisitStruct(v, "tag", &x.Tag)
 		v.String("location", &x.Location)
@@ -6900,6 +6995,9 @@ func (x *TagSighted) Visit(v state.Visitor) {
 		v.String("session", &x.Session)
 		v.Time("time", &x.Time)
 		v.Bool("gone", &x.Gone)
+		if v.Level() >= feature.ExitEvidence {
+			state.VisitStruct(v, "signal", &x.Signal)
+		}
 	}
 }
 
@@ -6939,16 +7037,34 @@ func (x *TagCounted) Visit(v state.Visitor) {
 		if e.Level() >= feature.CountLeftOut {
 			e.End(e.Fields(1).String(x.LeftOut))
 		}
+		if e.Level() >= feature.CountEvidence {
+			e.End(e.Fields(1).Struct(e, &x.Signal))
+		}
+		if e.Level() >= feature.ExitEvidence && (x.WasGone) {
+			e.End(e.Fields(1).Bool(x.WasGone))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "tag", &x.Tag)
 		d.Fields(3).String(&x.Session).String(&x.Zone).Int((*int64)(&x.Time))
 		if d.Level() >= feature.CountLeftOut {
 			d.Fields(1).String(&x.LeftOut)
 		}
+		if d.Level() >= feature.CountEvidence {
+			state.VisitStruct(v, "signal", &x.Signal)
+		}
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.WasGone)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(24+len(x.Session)+len(x.Zone)).AddStruct(true, &x.Tag)
 		if b.Level() >= feature.CountLeftOut {
 			b.Add(5 + len(x.LeftOut))
+		}
+		if b.Level() >= feature.CountEvidence {
+			b.Add(5).AddStruct(true, &x.Signal)
+		}
+		if b.Level() >= feature.ExitEvidence && (x.WasGone) {
+			b.Add(1)
 		}
 	} else {
 		state.VisitStruct(v, "tag", &x.Tag)
@@ -6957,6 +7073,12 @@ func (x *TagCounted) Visit(v state.Visitor) {
 		v.Time("time", &x.Time)
 		if v.Level() >= feature.CountLeftOut {
 			v.String("left_out", &x.LeftOut)
+		}
+		if v.Level() >= feature.CountEvidence {
+			state.VisitStruct(v, "signal", &x.Signal)
+		}
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.WasGone) {
+			v.Bool("was_gone", &x.WasGone)
 		}
 	}
 }
@@ -7380,12 +7502,21 @@ func (x *CountScope) Visit(v state.Visitor) {
 func (x *Tally) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Session).String(x.GTIN).String(x.SKU).Struct(e, &x.Seen).Int(int64(x.First)).Int(int64(x.Last)))
+		if e.Level() >= feature.CountEvidence && (len(x.Hashes) > 0 || x.Strongest != 0 || x.IsFaint) {
+			e.End(e.Fields(3).Bytes(x.Hashes).Int(x.Strongest).Bool(x.IsFaint))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Session).String(&x.GTIN).String(&x.SKU)
 		state.VisitStruct(v, "seen", &x.Seen)
 		d.Fields(2).Int((*int64)(&x.First)).Int((*int64)(&x.Last))
+		if d.Level() >= feature.CountEvidence && d.VisitsRare(false) {
+			d.Fields(3).Bytes(&x.Hashes).Int(&x.Strongest).Bool(&x.IsFaint)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(38+len(x.Session)+len(x.GTIN)+len(x.SKU)).AddStruct(true, &x.Seen)
+		if b.Level() >= feature.CountEvidence && (len(x.Hashes) > 0 || x.Strongest != 0 || x.IsFaint) {
+			b.Add(15 + len(x.Hashes))
+		}
 	} else {
 		v.String("session", &x.Session)
 		v.String("gtin", &x.GTIN)
@@ -7393,6 +7524,24 @@ func (x *Tally) Visit(v state.Visitor) {
 		state.VisitStruct(v, "seen", &x.Seen)
 		v.Time("first", &x.First)
 		v.Time("last", &x.Last)
+		if v.Level() >= feature.CountEvidence && state.VisitsRare(v, len(x.Hashes) > 0 || x.Strongest != 0 || x.IsFaint) {
+			v.Bytes("hashes", &x.Hashes)
+			v.Int("strongest", &x.Strongest)
+			v.Bool("faint", &x.IsFaint)
+		}
+	}
+}
+
+func (x *PoolHashes) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Pool).Bytes(x.Hashes))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Pool).Bytes(&x.Hashes)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Pool) + len(x.Hashes))
+	} else {
+		v.String("pool", &x.Pool)
+		v.Bytes("hashes", &x.Hashes)
 	}
 }
 
@@ -7400,13 +7549,23 @@ func (x *ItemCounted) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).Struct(e, &x.Scope).String(x.SKU).String(x.GTIN).Structs(e, len(x.Zones), func(i int) state.Visitable { return &x.Zones[i] }).
 			Int(int64(x.First)).Int(int64(x.Last)).Bool(x.CategorySeen))
+		if e.Level() >= feature.CountEvidence && (len(x.Hashes) > 0 || x.MissRate != 0) {
+			e.End(e.Fields(2).Structs(e, len(x.Hashes), func(i int) state.Visitable { return &x.Hashes[i] }).Int(int64(x.MissRate)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "scope", &x.Scope)
 		d.Fields(2).String(&x.SKU).String(&x.GTIN)
 		state.VisitStructs(v, "zones", &x.Zones)
 		d.Fields(3).Int((*int64)(&x.First)).Int((*int64)(&x.Last)).Bool(&x.CategorySeen)
+		if d.Level() >= feature.CountEvidence && d.VisitsRare(false) {
+			state.VisitStructs(v, "hashes", &x.Hashes)
+			d.Fields(1).Int((*int64)(&x.MissRate))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(39+len(x.SKU)+len(x.GTIN)).AddStruct(true, &x.Scope).AddStructs(len(x.Zones), func(i int) state.Visitable { return &x.Zones[i] })
+		if b.Level() >= feature.CountEvidence && (len(x.Hashes) > 0 || x.MissRate != 0) {
+			b.Add(14).AddStructs(len(x.Hashes), func(i int) state.Visitable { return &x.Hashes[i] })
+		}
 	} else {
 		state.VisitStruct(v, "scope", &x.Scope)
 		v.String("sku", &x.SKU)
@@ -7415,33 +7574,94 @@ func (x *ItemCounted) Visit(v state.Visitor) {
 		v.Time("first", &x.First)
 		v.Time("last", &x.Last)
 		v.Bool("category_seen", &x.CategorySeen)
+		if v.Level() >= feature.CountEvidence && state.VisitsRare(v, len(x.Hashes) > 0 || x.MissRate != 0) {
+			state.VisitStructs(v, "hashes", &x.Hashes)
+			v.Decimal("miss_rate", &x.MissRate)
+		}
 	}
 }
 
 func (x *ItemCompared) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).Struct(e, &x.Item).Bool(x.Booked).String(x.Fault))
+		if e.Level() >= feature.CountEvidence && (len(x.Reads) > 0 || x.Deferred != nil) {
+			e.End(e.Fields(2).Structs(e, len(x.Reads), func(i int) state.Visitable { return &x.Reads[i] }).Optional(e, x.Deferred != nil, x.Deferred))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "item", &x.Item)
 		d.Fields(2).Bool(&x.Booked).String(&x.Fault)
+		if d.Level() >= feature.CountEvidence && d.VisitsRare(false) {
+			state.VisitStructs(v, "reads", &x.Reads)
+			state.VisitOptional(v, "deferred", &x.Deferred)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(11+len(x.Fault)).AddStruct(true, &x.Item)
+		if b.Level() >= feature.CountEvidence && (len(x.Reads) > 0 || x.Deferred != nil) {
+			b.Add(10).AddStructs(len(x.Reads), func(i int) state.Visitable { return &x.Reads[i] }).AddStruct(x.Deferred != nil, x.Deferred)
+		}
 	} else {
 		state.VisitStruct(v, "item", &x.Item)
 		v.Bool("booked", &x.Booked)
 		v.String("fault", &x.Fault)
+		if v.Level() >= feature.CountEvidence && state.VisitsRare(v, len(x.Reads) > 0 || x.Deferred != nil) {
+			state.VisitStructs(v, "reads", &x.Reads)
+			state.VisitOptional(v, "deferred", &x.Deferred)
+		}
+	}
+}
+
+func (x *ZoneReads) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Zone).Int(x.Expected).Int(x.Missed))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Zone).Int(&x.Expected).Int(&x.Missed)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Zone))
+	} else {
+		v.String("zone", &x.Zone)
+		v.Int("expected", &x.Expected)
+		v.Int("missed", &x.Missed)
+	}
+}
+
+func (x *CountRated) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(x.Expected).Int(x.Missed).Int(x.Sessions).Int(int64(x.Time)).Strings(e, x.Doubtful))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Expected).Int(&x.Missed).Int(&x.Sessions).Int((*int64)(&x.Time))
+		state.VisitStrings(v, "doubtful", &x.Doubtful)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(41).AddStrings(x.Doubtful)
+	} else {
+		v.Int("expected", &x.Expected)
+		v.Int("missed", &x.Missed)
+		v.Int("sessions", &x.Sessions)
+		v.Time("time", &x.Time)
+		state.VisitStrings(v, "doubtful", &x.Doubtful)
 	}
 }
 
 func (x *CountDistributed) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Int(x.Items))
+		if e.Level() >= feature.CountEvidence && (x.Earlier != nil) {
+			e.End(e.Fields(1).Optional(e, x.Earlier != nil, x.Earlier))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Int(&x.Items)
+		if d.Level() >= feature.CountEvidence && d.VisitsRare(false) {
+			state.VisitOptional(v, "earlier", &x.Earlier)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(9)
+		if b.Level() >= feature.CountEvidence && (x.Earlier != nil) {
+			b.Add(5).AddStruct(x.Earlier != nil, x.Earlier)
+		}
 	} else {
 		v.Int("items", &x.Items)
+		if v.Level() >= feature.CountEvidence && state.VisitsRare(v, x.Earlier != nil) {
+			state.VisitOptional(v, "earlier", &x.Earlier)
+		}
 	}
 }
 
@@ -7481,6 +7701,9 @@ func (x *ShelfItem) Visit(v state.Visitor) {
 		if e.Level() >= feature.UnitsSinceCount {
 			e.End(e.Fields(1).Int(x.Since))
 		}
+		if e.Level() >= feature.CountEvidence && (x.Unconfirmed != 0) {
+			e.End(e.Fields(1).Int(x.Unconfirmed))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.SKU).String(&x.GTIN).Bool(&x.Observed).Int(&x.Book).Int(&x.Seen).Int((*int64)(&x.Counted))
 		state.VisitStructs(v, "zones", &x.Zones)
@@ -7488,10 +7711,16 @@ func (x *ShelfItem) Visit(v state.Visitor) {
 		if d.Level() >= feature.UnitsSinceCount {
 			d.Fields(1).Int(&x.Since)
 		}
+		if d.Level() >= feature.CountEvidence && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.Unconfirmed)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(48+len(x.SKU)+len(x.GTIN)).AddStructs(len(x.Zones), func(i int) state.Visitable { return &x.Zones[i] }).
 			AddStructs(len(x.Differences), func(i int) state.Visitable { return &x.Differences[i] })
 		if b.Level() >= feature.UnitsSinceCount {
+			b.Add(9)
+		}
+		if b.Level() >= feature.CountEvidence && (x.Unconfirmed != 0) {
 			b.Add(9)
 		}
 	} else {
@@ -7506,6 +7735,9 @@ func (x *ShelfItem) Visit(v state.Visitor) {
 		if v.Level() >= feature.UnitsSinceCount {
 			v.Int("since", &x.Since)
 		}
+		if v.Level() >= feature.CountEvidence && state.VisitsRare(v, x.Unconfirmed != 0) {
+			v.Int("unconfirmed", &x.Unconfirmed)
+		}
 	}
 }
 
@@ -7513,11 +7745,20 @@ func (x *Difference) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).String(x.Zone).String(x.Kind).String(x.SKU).String(x.GTIN).String(x.Pool).Int(x.Units).Int(x.Expected).Int(x.Found).String(x.Home).
 			Bool(x.Lasting))
+		if e.Level() >= feature.CountEvidence && (x.Unconfirmed != 0) {
+			e.End(e.Fields(1).Int(x.Unconfirmed))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(10).String(&x.Zone).String(&x.Kind).String(&x.SKU).String(&x.GTIN).String(&x.Pool).Int(&x.Units).Int(&x.Expected).Int(&x.Found).String(&x.Home).
 			Bool(&x.Lasting)
+		if d.Level() >= feature.CountEvidence && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.Unconfirmed)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(58 + len(x.Zone) + len(x.Kind) + len(x.SKU) + len(x.GTIN) + len(x.Pool) + len(x.Home))
+		if b.Level() >= feature.CountEvidence && (x.Unconfirmed != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.String("zone", &x.Zone)
 		v.String("kind", &x.Kind)
@@ -7529,6 +7770,22 @@ func (x *Difference) Visit(v state.Visitor) {
 		v.Int("found", &x.Found)
 		v.String("home", &x.Home)
 		v.Bool("lasting", &x.Lasting)
+		if v.Level() >= feature.CountEvidence && state.VisitsRare(v, x.Unconfirmed != 0) {
+			v.Int("unconfirmed", &x.Unconfirmed)
+		}
+	}
+}
+
+func (x *Signal) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.RSSI)).Int(x.Reads))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.RSSI)).Int(&x.Reads)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Decimal("rssi_dbm", &x.RSSI)
+		v.Int("reads", &x.Reads)
 	}
 }
 
