@@ -31,7 +31,7 @@ func cutList[T any](list []T, nameBytes func(*T) int) []T {
 func fitStockAlert(c operators.Context, a *event.StockAlert) *event.StockAlert {
 	if gate := a.Gate; gate != nil {
 		a = new(*a)
-		a.Gate = &event.GateReport{Movement: gate.Movement,
+		a.Gate = &event.GateReport{Movement: gate.Movement, Evidence: gate.Evidence,
 			Tags:        cutList(gate.Tags, func(t *event.Tag) int { return len(t.EPC) + len(t.GTIN) + len(t.SKU) }),
 			Differences: cutList(gate.Differences, func(d *event.DeliveryDifference) int { return len(d.SKU) })}
 		operators.CountForgotten(c, "alert_tags", len(gate.Tags)+len(gate.Differences)-len(a.Gate.Tags)-len(a.Gate.Differences))

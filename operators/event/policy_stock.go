@@ -32,14 +32,14 @@ func (p *StockPolicy) listNeededTopics() (topics []string) {
 	return topics
 }
 
-// DefaultStockPolicy returns the built-in policy. Its lists must be empty, since a document
-// that leaves a list out clears it.
+// DefaultStockPolicy returns the values of the fields that a published policy omits. Its lists must be empty, since a
+// document that leaves a list out clears it.
 func DefaultStockPolicy() *StockPolicy {
 	return &StockPolicy{
 		Presence: PresencePolicy{SoldHours: 72},
 		Shelves: ShelvesPolicy{MissingAfter: 5 * state.Minute, SurplusAfter: state.Minute, MisplacedAfter: 5 * state.Minute,
 			Book: BookNever, Tagged: TaggedCategory, CountGrace: 30 * state.Second, CountTimeout: 12 * state.Hour},
-		Gates: GatesPolicy{SaleWindow: 30 * state.Minute, IncidentGap: 5 * state.Second,
+		Gates: GatesPolicy{SaleWindow: 2 * state.Hour, IncidentGap: 5 * state.Second,
 			DockQuiet: state.Minute, DockWait: state.Hour, DockWindow: 12 * state.Hour},
 		EPCIS: EPCISPolicy{}, // books nothing, because an ERP usually reports the same movements
 		Proposals: ProposalsPolicy{Enabled: true, MinPause: state.Hour, MaxPause: 7 * state.Day, PaceWindow: 28 * state.Day,
@@ -68,9 +68,10 @@ type ShelvesPolicy struct {
 	// If true, units whose tags are missing are still promised to orders. The allocation policy's confidence floor and
 	// weight still apply.
 	PromiseMissing bool `v:"promise_missing"`
-	// Which RFID discrepancies correct system inventory. `never`: none. `full_counts`: discrepancies from counting a
-	// whole location or stock pool. `counts`: from any count. `always`: also persistent discrepancies that fixed
-	// readers detect.
+	// Which RFID discrepancies correct system inventory. `never`: none. `surplus`: surplus units that two full counts
+	// have found. `full_counts`: discrepancies from counting a whole location or stock pool. `counts`: from any count.
+	// `always`: also persistent discrepancies that fixed readers detect. The built-in policy of a new cluster has
+	// `surplus`. A published policy that omits this field has `never`.
 	Book string `v:"book" privacy:"kept" rules:"words=shelves_book"`
 	// The locations where RFID discrepancies may correct system inventory (see `book`); if empty, all.
 	BookLocations []string `v:"book_locations" privacy:"kept"`
@@ -92,10 +93,16 @@ type ShelvesPolicy struct {
 // Which differences change the book. Each value includes those before it.
 const (
 	BookNever      = "never"
+	BookSurplus    = "surplus"     // a surplus that two sessions of a location or a pool have found
 	BookFullCounts = "full_counts" // sessions that cover a location or a pool
 	BookCounts     = "counts"      // sessions of some zones
 	BookAlways     = "always"      // lasting differences that fixed readers see
 )
+
+// ListBookModes returns the values of [ShelvesPolicy.Book] in their order.
+func ListBookModes() []string {
+	return []string{BookNever, BookSurplus, BookFullCounts, BookCounts, BookAlways}
+}
 
 // Which goods are taken to carry tags.
 const (

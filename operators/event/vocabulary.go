@@ -50,7 +50,7 @@ var Vocabularies = map[string]*vocabulary.Vocabulary{
 	"returns_to":       refuseOthers("on_hand", "inspection"),
 	"rule_effect":      refuseOthers(EffectForbid, EffectCost),
 	"segment_purpose":  refuseOthers(ConsentPurposes...),
-	"shelves_book":     refuseOthers(BookNever, BookFullCounts, BookCounts, BookAlways),
+	"shelves_book":     refuseOthers(ListBookModes()...),
 	"shelves_tagged":   refuseOthers(TaggedSeen, TaggedCategory, TaggedGTIN),
 	"source_again":     refuseOthers(SourceNever, SourceForPromise, SourceAlways),
 	"stage":            refuseOthers(Stages...),

@@ -3,6 +3,7 @@ package gate
 import (
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
@@ -14,9 +15,13 @@ type Checkout struct {
 	Passed  operators.In[event.TagPassed] `name:"tag.passed" call:"recordRead"`
 	Marked  operators.In[event.TagMarked] `name:"tag.marked" call:"markTag" shared:"true"`
 	Covered operators.In[TagCovered]      `name:"tag.covered" call:"coverTag"`
+	Found   operators.In[event.TagFound]  `name:"tag.found" call:"recordFound" since:"feature.ExitEvidence"`
 
 	Judged  operators.Out[Passage]         `name:"passage.judged"` // key location
 	Changed operators.Out[event.TagMarked] `name:"tag.marked"`     // key EPC
+
+	Nearby    operators.Out[NearbyTag]      `name:"tag.nearby" since:"feature.ExitEvidence"` // key location
+	SoldFound operators.Out[event.TagFound] `name:"tag.found" since:"feature.ExitEvidence"`  // key location
 
 	Items operators.Broadcast[reference.Item] `name:"items"`
 
@@ -25,7 +30,7 @@ type Checkout struct {
 }
 
 // Passage ("passage.judged", checkout → gates) is an item's stay at a till, exit or dock door. It
-// is sent at the first read, and again whenever Cleared changes.
+// is sent at the first read, and again whenever it changes.
 type Passage struct {
 	Tag     event.Tag  `v:"tag"` // with its SKU
 	Role    string     `v:"role"`
@@ -33,6 +38,13 @@ type Passage struct {
 	Time    state.Time `v:"time"`
 	Cleared bool       `v:"cleared"` // it needs no movement to cover it
 	Back    bool       `v:"back"`    // it was sold on an earlier visit
+
+	// The rest is set only at exits.
+	Signal  event.Signal `v:"signal" since:"feature.ExitEvidence"`              // of its strongest burst
+	Earlier int64        `v:"earlier" since:"feature.ExitEvidence" rare:"true"` // the tag's bursts before it
+	Sold    state.Time   `v:"sold" since:"feature.ExitEvidence" rare:"true"`    // time of the sale that names the tag
+	IsFound bool         `v:"found" since:"feature.ExitEvidence" rare:"true"`   // the tag was seen in the store again
+	IsFaint bool         `v:"faint" since:"feature.ExitEvidence" rare:"true"`   // set by the gates; see [Door]
 }
 
 // TagCovered ("tag.covered", gates → checkout) attributes a sale or shipment without EPCs to the
@@ -52,7 +64,8 @@ type Marks struct {
 
 // Stays are a tag's latest passages, in order of arrival.
 type Stays struct {
-	List []Stay `v:"list"`
+	List   []Stay `v:"list"`
+	Bursts Bursts `v:"bursts" since:"feature.ExitEvidence"`
 }
 
 // Stay is a passage and how long it lasted.
@@ -90,32 +103,55 @@ func stayGap(role string) state.Time {
 
 // recordRead begins or prolongs a passage. Cases, pallets and other retailers' goods have no SKU.
 func (o *Checkout) recordRead(c operators.Context, e *event.TagPassed) error {
-	p := Passage{Tag: e.Tag, Role: e.Role, Zone: e.Zone, Time: e.Time}
-	if p.Tag.SKU == "" && p.Tag.GTIN != "" {
-		p.Tag.SKU = reference.FindItem(c, o.Items, p.Tag.GTIN)
-	}
+	p := Passage{Tag: o.identifyTag(c, e.Tag), Role: e.Role, Zone: e.Zone, Time: e.Time}
 	if p.Tag.SKU == "" {
 		return nil
 	}
-	stays := o.copyStays(c)
-	if i := slices.IndexFunc(stays, func(s Stay) bool { return s.includesRead(e) }); i >= 0 {
-		if e.Time > stays[i].Until {
-			stays[i].Until = e.Time
-			o.stays.Set(c, "", Stays{List: stays})
+	if e.Role == event.RoleExit && c.Level() >= feature.ExitEvidence {
+		o.recordExitRead(c, e, p)
+		return nil
+	}
+	row := o.copyStays(c)
+	if i := slices.IndexFunc(row.List, func(s Stay) bool { return s.includesRead(e) }); i >= 0 {
+		if e.Time > row.List[i].Until {
+			row.List[i].Until = e.Time
+			o.stays.Set(c, "", row)
 		}
 		return nil
 	}
 	m, _ := o.marks.Get(c, "")
-	p.Cleared = m.clearsPassage(&p)
-	p.Back = p.Cleared && m.lastSale()+visitGap < p.Time
-	o.Judged.Emit(c, e.Location, &p)
-	stays = append(stays, Stay{Passage: p, Location: e.Location, Until: e.Time})
-	operators.CountForgotten(c, "tag_passages", len(stays)-maxStays)
-	o.stays.Set(c, "", Stays{List: stays[max(0, len(stays)-maxStays):]})
+	row.List = o.beginStay(c, row.List, e, p, m)
+	o.stays.Set(c, "", row)
 	if e.Role == event.RoleTill {
 		o.updateMarks(c, e.Time, func(m *Marks) { m.Till = max(m.Till, e.Time) })
 	}
 	return nil
+}
+
+// identifyTag adds the SKU of a tag's GTIN, if there is one.
+func (o *Checkout) identifyTag(c operators.Context, tag event.Tag) event.Tag {
+	if tag.SKU == "" && tag.GTIN != "" {
+		tag.SKU = reference.FindItem(c, o.Items, tag.GTIN)
+	}
+	return tag
+}
+
+// beginStay sends a new passage, and returns the stays with it.
+func (o *Checkout) beginStay(c operators.Context, stays []Stay, e *event.TagPassed, p Passage, m Marks) []Stay {
+	p.setCleared(m, m.clearsPassage(&p))
+	p.Back = p.Cleared && m.lastSale()+visitGap < p.Time
+	o.Judged.Emit(c, e.Location, &p)
+	stays = append(stays, Stay{Passage: p, Location: e.Location, Until: e.Time})
+	operators.CountForgotten(c, "tag_passages", len(stays)-maxStays)
+	return stays[max(0, len(stays)-maxStays):]
+}
+
+// setCleared also notes the sale that names the tag, from which the gates learn about the tills.
+func (p *Passage) setCleared(m Marks, isCleared bool) {
+	p.Cleared, p.Sold = isCleared, 0
+	if isCleared && p.Signal.Reads > 0 && m.Sold == m.lastSale() {
+		p.Sold = m.Sold
+	}
 }
 
 func (s *Stay) includesRead(e *event.TagPassed) bool {
@@ -124,9 +160,10 @@ func (s *Stay) includesRead(e *event.TagPassed) bool {
 		(e.Time <= s.Until || !s.Ended && e.Time <= s.Until+gap)
 }
 
-func (o *Checkout) copyStays(c operators.Context) []Stay {
+func (o *Checkout) copyStays(c operators.Context) Stays {
 	s, _ := o.stays.Get(c, "")
-	return slices.Clone(s.List)
+	s.List = slices.Clone(s.List)
+	return s
 }
 
 func (o *Checkout) markTag(c operators.Context, e *event.TagMarked) error {
@@ -160,18 +197,24 @@ func (o *Checkout) updateMarks(c operators.Context, at state.Time, change func(m
 	}
 	o.marks.Set(c, "", m)
 	o.Changed.Emit(c, c.Key(), &event.TagMarked{Sold: m.lastSale() > m.Returned, Time: max(at, m.lastSale(), m.Returned)})
-	stays := o.copyStays(c)
-	for i := range stays {
-		s := &stays[i]
+	row := o.copyStays(c)
+	for i := range row.List {
+		s := &row.List[i]
 		if m.Returned != before.Returned && s.Passage.Time <= at {
 			s.Ended = s.Passage.Role == event.RoleExit
+			if at-s.Until <= returnWalk && s.Passage.Signal.Reads > 0 { // it was carried in
+				o.retractPassage(c, s)
+			}
 		} else if cleared := m.clearsPassage(&s.Passage); cleared != s.Passage.Cleared && at <= s.Until+paymentGrace {
-			s.Passage.Cleared = cleared
+			if s.Ended && !cleared && s.Passage.Signal.Reads > 0 { // a new sale has replaced the one that cleared it
+				continue
+			}
+			s.Passage.setCleared(m, cleared)
 			o.Judged.Emit(c, s.Location, new(s.Passage))
 		}
 	}
-	if len(stays) > 0 {
-		o.stays.Set(c, "", Stays{List: stays})
+	if len(row.List) > 0 {
+		o.stays.Set(c, "", row)
 	}
 }
 

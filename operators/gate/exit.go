@@ -3,6 +3,7 @@ package gate
 import (
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -16,6 +17,12 @@ type Verdict struct {
 	Cover    string  `v:"cover"`    // that movement's row
 	Incident string  `v:"incident"` // while it is suspect
 	Returned bool    `v:"returned"` // a return without EPCs was attributed to it
+
+	// The rest is set only at exits.
+	Arrived state.Time `v:"arrived" since:"feature.ExitEvidence" rare:"true"` // log time
+	Band    int64      `v:"band" since:"feature.ExitEvidence" rare:"true"`    // as counted at its [Door]
+	Outcome int64      `v:"outcome" since:"feature.ExitEvidence" rare:"true"`
+	IsTimed bool       `v:"timed" since:"feature.ExitEvidence" rare:"true"` // [Tills] has learned from its sale
 }
 
 const (
@@ -32,7 +39,7 @@ func (p *Passage) rowKey() string {
 	return operators.RowKey(p.Tag.SKU) + timeKey(p.Time) + operators.RowKey(p.Role, p.Tag.EPC)
 }
 
-func (v *Verdict) needsCover() bool { return !v.Passage.Cleared && v.Cover == "" }
+func (v *Verdict) needsCover() bool { return !v.Passage.Cleared && !v.Passage.IsFound && v.Cover == "" }
 
 func (o *Operator) judgePassage(c operators.Context, p *Passage) {
 	v, known := o.passages.Get(c, p.rowKey())
@@ -44,8 +51,13 @@ func (o *Operator) judgePassage(c operators.Context, p *Passage) {
 		o.seekCover(c, &v)
 		return
 	}
-	freed := o.releaseCover(c, &v)
-	o.saveVerdict(c, &v)
+	o.settlePassage(c, &v)
+}
+
+// settlePassage stores a passage that needs no cover, and offers the one that it had to others.
+func (o *Operator) settlePassage(c operators.Context, v *Verdict) {
+	freed := o.releaseCover(c, v)
+	o.saveVerdict(c, v)
 	if freed != nil {
 		o.offerCover(c, freed)
 	}
@@ -53,13 +65,18 @@ func (o *Operator) judgePassage(c operators.Context, p *Passage) {
 
 // saveVerdict stores a verdict and keeps its incident up to date.
 func (o *Operator) saveVerdict(c operators.Context, v *Verdict) {
-	switch suspect := v.Passage.Role == event.RoleExit && v.needsCover(); {
+	switch suspect := v.Passage.Role == event.RoleExit && v.needsCover() && !v.Passage.IsFaint; {
 	case suspect && v.Incident == "":
-		v.Incident = o.joinIncident(c, &v.Passage)
-		o.setSuspect(c, v.Incident, v.Passage.Tag, true)
+		v.Incident = o.joinIncident(c, v)
+		o.setSuspect(c, v, true)
+	case suspect && v.Arrived != 0:
+		o.strengthenIncident(c, v)
 	case !suspect && v.Incident != "":
-		o.setSuspect(c, v.Incident, v.Passage.Tag, false)
+		o.setSuspect(c, v, false)
 		v.Incident = ""
+	}
+	if v.Arrived != 0 {
+		o.countAtDoor(c, v)
 	}
 	o.passages.Set(c, v.Passage.rowKey(), *v)
 }
@@ -68,6 +85,8 @@ func (o *Operator) canCover(c operators.Context, m *Movement, p *Passage) bool {
 	switch {
 	case p.Role == event.RoleTill:
 		return m.Kind == event.BookedSale && timeBetween(m.Time, p.Time) <= tillWindow
+	case p.IsFaint:
+		return m.Kind == event.BookedSale && m.Time <= p.Time && p.Time <= min(m.Until, m.Time+faintWalk)
 	case m.Kind != event.BookedSale && p.Time < m.Time-o.readPolicy(c).DockWait:
 		return false // the evening's parcels don't explain the morning's theft
 	}
@@ -77,6 +96,9 @@ func (o *Operator) canCover(c operators.Context, m *Movement, p *Passage) bool {
 func (o *Operator) takeCover(c operators.Context, v *Verdict, m *Movement) {
 	v.Kind, v.Cover = m.Kind, m.rowKey()
 	o.addExited(c, m, &v.Passage, 1)
+	if m.Kind == event.BookedSale {
+		o.learnFromSale(c, v, m.Time+m.Offset, m.Arrived)
+	}
 	o.saveVerdict(c, v)
 }
 
@@ -131,6 +153,7 @@ func (o *Operator) undoSales(c operators.Context, ret *Movement) {
 		}
 		listed[v.Passage.Tag.EPC] = true
 	}
+	unread := units
 	sales, hasMore := o.pageSales(c, ret.SKU, ret.Time, rows)
 	if o.isComparing(c, ret.SKU) { // a free unit may belong to a tag that has left
 		sales, hasMore = nil, true
@@ -140,6 +163,11 @@ func (o *Operator) undoSales(c operators.Context, ret *Movement) {
 			m.Exited, units = m.Exited+n, units-n
 			o.saveMovement(c, &m)
 		}
+	}
+	if unread > 0 && c.Level() >= feature.ExitEvidence { // what follows is a guess, which a later read may improve
+		left := o.clearCarriedIn(c, ret, units)
+		unread, units = unread-(units-left), left
+		o.addOpenReturns(c, ret, unread)
 	}
 	switch {
 	case hasMore && units > 0:
@@ -157,7 +185,10 @@ func (o *Operator) isComparing(c operators.Context, sku string) bool {
 		len(o.offers.FirstKeys(c, operators.RowKey(event.BookedSale, sku), 1)) > 0
 }
 
-func (v *Verdict) isSold() bool { return v.Incident == "" && v.Kind != event.BookedTransferOut }
+func (v *Verdict) isSold() bool {
+	isStray := v.Passage.IsFound || v.Passage.IsFaint && v.needsCover()
+	return v.Incident == "" && v.Kind != event.BookedTransferOut && !isStray
+}
 
 func (o *Operator) markReturned(c operators.Context, v Verdict, at state.Time) {
 	v.Returned = true

@@ -20,6 +20,13 @@ type Incident struct {
 	// A report of an indexed incident reads only the suspects that have changed, not all.
 	IsIndexed bool  `v:"indexed" since:"feature.SteppedScans"`
 	Reported  int64 `v:"reported" since:"feature.SteppedScans"` // the tags that its alert names as unsold
+
+	Signal     event.Signal `v:"signal" since:"feature.ExitEvidence"`              // of its strongest passage
+	Arrived    state.Time   `v:"arrived" since:"feature.ExitEvidence" rare:"true"` // log time of its first passage
+	Unsold     int64        `v:"unsold" since:"feature.ExitEvidence" rare:"true"`  // its suspects, if Arrived is set
+	Earlier    int64        `v:"earlier" since:"feature.ExitEvidence" rare:"true"` // see [Passage]
+	WasHeld    bool         `v:"held" since:"feature.ExitEvidence" rare:"true"`    // its alert has waited for sales
+	WasOffline bool         `v:"offline" since:"feature.ExitEvidence" rare:"true"` // of tills that were offline
 }
 
 // Suspect is a tag of an incident.
@@ -27,6 +34,8 @@ type Suspect struct {
 	Tag      event.Tag `v:"tag"`
 	Unsold   bool      `v:"unsold"`
 	Reported bool      `v:"reported"` // as unsold
+
+	IsFound bool `v:"found" since:"feature.ExitEvidence" rare:"true"` // why it is no longer unsold
 }
 
 const (
@@ -46,33 +55,71 @@ const (
 )
 
 // joinIncident returns the row of the incident that a passage extends or begins.
-func (o *Operator) joinIncident(c operators.Context, p *Passage) string {
+func (o *Operator) joinIncident(c operators.Context, v *Verdict) string {
+	p, isNew := &v.Passage, true
 	prefix, gap := operators.RowKey(p.Zone), o.readPolicy(c).IncidentGap
 	row, in := prefix+timeKey(p.Time), Incident{Zone: p.Zone, From: p.Time, Until: p.Time, IsIndexed: c.Level() >= feature.SteppedScans}
 	o.incidents.ScanFrom(c, prefix, prefix+timeKey(p.Time-maxIncident), func(key string, x *Incident) bool {
 		if x.From-gap <= p.Time && p.Time <= x.Until+gap {
-			row, in = key, *x
+			row, in, isNew = key, *x, false
 		}
 		return p.Time > x.Until+gap
 	})
 	in.From, in.Until = min(in.From, p.Time), max(in.Until, p.Time)
+	if isNew && v.Arrived != 0 {
+		in.Arrived = v.Arrived
+		o.noteUnpaid(c, v.Arrived)
+	}
+	in.addEvidence(p)
 	o.incidents.Set(c, row, in)
 	return row
 }
 
-func (o *Operator) setSuspect(c operators.Context, incident string, tag event.Tag, unsold bool) {
-	s, _ := o.suspects.Get(c, incident+tag.EPC)
-	s.Tag, s.Unsold = tag, unsold
-	o.suspects.Set(c, incident+tag.EPC, s)
+// strengthenIncident notes the signal of a suspect that was read again.
+func (o *Operator) strengthenIncident(c operators.Context, v *Verdict) {
+	if in, known := o.incidents.Get(c, v.Incident); known && in.Alert == "" {
+		in.addEvidence(&v.Passage)
+		o.incidents.Set(c, v.Incident, in)
+	}
+}
+
+func (o *Operator) setSuspect(c operators.Context, v *Verdict, unsold bool) {
+	incident, row := v.Incident, v.Incident+v.Passage.Tag.EPC
+	s, _ := o.suspects.Get(c, row)
+	wasUnsold := s.Unsold
+	s.Tag, s.Unsold, s.IsFound = v.Passage.Tag, unsold, v.Passage.IsFound
+	o.suspects.Set(c, row, s)
 	in, known := o.incidents.Get(c, incident)
 	if in.IsIndexed {
-		o.changes.Set(c, incident+tag.EPC, Ref{Row: incident + tag.EPC})
+		o.changes.Set(c, row, Ref{Row: row})
 	}
-	if known && !in.Pending {
-		in.Pending = true
+	before := in
+	if in.Arrived != 0 && unsold && !wasUnsold {
+		in.Unsold++
+	} else if in.Arrived != 0 && !unsold && wasUnsold {
+		in.Unsold--
+	}
+	if in.Pending = known; in != before {
 		o.incidents.Set(c, incident, in)
+	}
+	if known && !before.Pending {
 		o.incidentSteps.Set(c, incident, c.LogTime()+in.reportDelay(c.LogTime()))
 	}
+}
+
+// holdAlert postpones the alert of an incident whose sale may yet arrive, and reports whether it did.
+func (o *Operator) holdAlert(c operators.Context, row string, in *Incident) bool {
+	if in.Alert != "" || in.Unsold == 0 {
+		return false
+	}
+	due := o.findAlertTime(c, in)
+	if due <= c.LogTime() {
+		return false
+	}
+	in.WasHeld = true
+	o.incidents.Set(c, row, *in)
+	o.incidentSteps.Set(c, row, due)
+	return true
 }
 
 // reportDelay holds back the alert of an old incident. In a backlog, reads can be far ahead of the
@@ -87,25 +134,32 @@ func (in *Incident) reportDelay(now state.Time) state.Time {
 // reportIncident sends an incident's alert, or what has changed since.
 func (o *Operator) reportIncident(c operators.Context, row string) (operators.Progress, error) {
 	in, _ := o.incidents.Get(c, row)
-	var added, cleared []event.Tag
+	if o.holdAlert(c, row, &in) {
+		return operators.Done(), nil
+	}
+	var added, cleared, found []event.Tag
 	var unsold int64
 	hasMore := false
 	if in.IsIndexed {
-		added, cleared, hasMore = o.takeChanges(c, row)
-		in.Reported += int64(len(added) - len(cleared))
+		added, cleared, found, hasMore = o.takeChanges(c, row)
+		in.Reported += int64(len(added) - len(cleared) - len(found))
 		unsold = in.Reported
 	} else {
 		added, cleared, unsold = o.collectChanges(c, row)
 	}
-	revise := func(out operators.Out[event.AlertRevised], tags []event.Tag) {
+	revise := func(out operators.Out[event.AlertRevised], tags []event.Tag, remaining int64, reason string) {
+		if c.Level() < feature.ExitEvidence {
+			reason = ""
+		}
 		if len(tags) > 0 {
 			o.reviseAlert(c, out, &event.AlertRevised{Alert: in.Alert, Kind: event.AlertUnsoldExit, Location: c.Key(),
-				Tags: capList(c, tags), Remaining: unsold})
+				Tags: capList(c, tags), Remaining: remaining, Reason: reason})
 		}
 	}
 	if in.Alert != "" {
-		revise(o.Extended, added)
-		revise(o.Withdrawn, cleared)
+		revise(o.Extended, added, unsold, "")
+		revise(o.Withdrawn, cleared, unsold+int64(len(found)), event.WithdrawnSold)
+		revise(o.Withdrawn, found, unsold, event.WithdrawnSeenAgain)
 	} else if len(added) > 0 {
 		a := &event.StockAlert{Kind: event.AlertUnsoldExit, Found: unsold, Zone: in.Zone, Gate: &event.GateReport{Tags: capList(c, added)}}
 		if !slices.ContainsFunc(added, func(t event.Tag) bool { return t.SKU != added[0].SKU }) {
@@ -114,7 +168,14 @@ func (o *Operator) reportIncident(c operators.Context, row string) (operators.Pr
 				a.Name, a.Variant = p.Name, p.Variant
 			}
 		}
+		if in.Arrived != 0 {
+			a.Gate.Evidence = in.describeEvidence(c.LogTime())
+		}
 		in.Alert = o.emitAlert(c, a)
+	}
+	if in.Arrived != 0 {
+		o.announceTaken(c, &in, added, false)
+		o.announceTaken(c, &in, slices.Concat(cleared, found), true)
 	}
 	if unsold == 0 {
 		in.Alert = ""
@@ -146,7 +207,8 @@ func (o *Operator) collectChanges(c operators.Context, incident string) (added, 
 }
 
 // takeChanges is collectChanges for an indexed incident. It takes only as many changes as a record can list.
-func (o *Operator) takeChanges(c operators.Context, incident string) (added, cleared []event.Tag, hasMore bool) {
+// It returns the tags that were seen again apart from the other cleared ones.
+func (o *Operator) takeChanges(c operators.Context, incident string) (added, cleared, found []event.Tag, hasMore bool) {
 	changes, next := o.changes.Page(c, incident, "", maxListed)
 	for _, change := range changes {
 		o.changes.Delete(c, change.Row)
@@ -154,12 +216,15 @@ func (o *Operator) takeChanges(c operators.Context, incident string) (added, cle
 		case s.Unsold && !s.Reported:
 			added = append(added, s.Tag)
 			o.suspects.Set(c, change.Row, Suspect{Tag: s.Tag, Unsold: true, Reported: true})
+		case !s.Unsold && s.Reported && s.IsFound:
+			found = append(found, s.Tag)
+			o.suspects.Delete(c, change.Row)
 		case !s.Unsold && s.Reported:
 			cleared = append(cleared, s.Tag)
 			o.suspects.Delete(c, change.Row)
 		}
 	}
-	return added, cleared, next != ""
+	return added, cleared, found, next != ""
 }
 
 func capList[T any](r operators.Reader, list []T) []T {

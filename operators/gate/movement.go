@@ -20,6 +20,10 @@ type Movement struct {
 	Quantity int64      `v:"quantity"`
 	Exited   int64      `v:"exited"` // units taken by tills, exits and returns
 	Docked   []Match    `v:"docked"`
+
+	// Of a sale: its log time, and what was subtracted from its event time to correct the till's clock.
+	Arrived state.Time `v:"arrived" since:"feature.ExitEvidence" rare:"true"`
+	Offset  state.Time `v:"offset" since:"feature.ExitEvidence" rare:"true"`
 }
 
 // Match is the units of a movement that were in one load.
@@ -34,7 +38,7 @@ type Share struct {
 }
 
 const (
-	// tillSkew is how much later than an exit its sale may be stamped.
+	// tillSkew is how much later than an exit its sale may be stamped, below feature.ExitEvidence.
 	tillSkew = 2 * state.Minute
 	// transitWait is how long after its date, or its dispatch, a transfer is expected.
 	transitWait = 14 * state.Day
@@ -101,7 +105,15 @@ func (o *Operator) recordMovement(c operators.Context, e *event.GoodsBooked) err
 	if m.Kind == event.BookedShipment && c.Level() >= feature.SteppedScans {
 		m = o.poolShipment(c, m)
 	}
-	before, _ := o.tableOf(m.Kind).Get(c, m.rowKey())
+	before, known := o.tableOf(m.Kind).Get(c, m.rowKey())
+	if m.Kind == event.BookedSale && c.Level() >= feature.ExitEvidence {
+		if known {
+			m.Time, m.From, m.Arrived, m.Offset = before.Time, before.From, before.Arrived, before.Offset
+		} else {
+			o.correctSale(c, m)
+			o.noteSale(c, m.Time)
+		}
+	}
 	if m.Quantity == before.Quantity {
 		return nil
 	}

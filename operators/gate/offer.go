@@ -92,7 +92,10 @@ func (o *Operator) advanceOffer(c operators.Context, m *Movement, offer *Offer) 
 	}
 	w.row = offer.From
 	rows := findStepRows(c, &o.offerSteps)
-	waiting, next := o.listVerdicts(c, w, rows, func(v *Verdict) bool { return v.Passage.Role == role && o.waitsFor(c, v, m) })
+	// A faint passage is left out, because a step can't know whether a later one finds a likelier tag.
+	waiting, next := o.listVerdicts(c, w, rows, func(v *Verdict) bool {
+		return v.Passage.Role == role && !v.Passage.IsFaint && o.waitsFor(c, v, m)
+	})
 	waiting = append(o.takeBest(c, m, offer), waiting...)
 	isRanked := next == "" // no later step can find a likelier passage
 	if offer.Pass == passAfter {
@@ -134,6 +137,9 @@ func sortWaiting(c operators.Context, m *Movement, waiting []Verdict) {
 		if p.Role == event.RoleTill {
 			return timeBetween(p.Time, m.Time) - tillWindow - 1
 		}
+		if p.IsFaint {
+			return longestSpan + p.Time - m.Time
+		}
 		if leftBeforeSale(c, p, m) {
 			return m.Until - p.Time
 		}
@@ -148,7 +154,7 @@ func (o *Operator) coverWaiting(c operators.Context, m *Movement, waiting []Verd
 	operators.CountForgotten(c, "revised_passages", int(min(int64(len(waiting)), m.freeUnits())-maxRevised))
 	for i := range min(int64(len(waiting)), m.freeUnits(), maxRevised) {
 		if o.awaitsBuyer(c, &waiting[i], m) {
-			o.buyerTimer.Set(c, m.rowKey(), m.Until)
+			o.buyerTimer.Set(c, m.rowKey(), m.findBuyerDeadline())
 		} else {
 			o.takeCover(c, &waiting[i], m)
 		}
@@ -166,11 +172,19 @@ func leftBeforeSale(c operators.Context, p *Passage, m *Movement) bool {
 // awaitsBuyer reports whether a sale must not withdraw a tag's alert yet, because its buyer may still
 // be in the store. A tag without an alert is covered at once, and alerts if it loses the sale.
 func (o *Operator) awaitsBuyer(c operators.Context, v *Verdict, m *Movement) bool {
-	if !leftBeforeSale(c, &v.Passage, m) || c.LogTime() >= m.Until {
+	if !leftBeforeSale(c, &v.Passage, m) || c.LogTime() >= m.findBuyerDeadline() {
 		return false
 	}
 	s, _ := o.suspects.Get(c, v.Incident+v.Passage.Tag.EPC)
 	return s.Reported
+}
+
+// findBuyerDeadline returns until when a sale expects its buyer.
+func (m *Movement) findBuyerDeadline() state.Time {
+	if m.Arrived == 0 {
+		return m.Until
+	}
+	return min(m.Until, m.Time+usualStay)
 }
 
 // closeSale offers what no buyer has carried out to the tags that left before the sale.

@@ -14,6 +14,10 @@ type Operator struct {
 	Judged operators.In[Passage]           `name:"passage.judged" call:"recordPassage"`
 	Booked operators.In[event.GoodsBooked] `name:"goods.booked" call:"recordMovement" shared:"true"`
 
+	Nearby    operators.In[NearbyTag]        `name:"tag.nearby" call:"recordNearby" since:"feature.ExitEvidence"`
+	SoldFound operators.In[event.TagFound]   `name:"tag.found" call:"recordSoldTag" since:"feature.ExitEvidence"`
+	Rated     operators.In[event.CountRated] `name:"count.rated" call:"recordReadRate" since:"feature.CountEvidence"`
+
 	Alert           operators.Out[event.StockAlert]        `name:"stock.alert" topic:"alerts"`        // key location
 	Extended        operators.Out[event.AlertRevised]      `name:"alert.extended" topic:"alerts"`     // key location
 	Withdrawn       operators.Out[event.AlertRevised]      `name:"alert.withdrawn" topic:"alerts"`    // key location
@@ -22,6 +26,10 @@ type Operator struct {
 	Marked          operators.Out[event.TagMarked]         `name:"tag.marked"`                        // key EPC
 	Covered         operators.Out[TagCovered]              `name:"tag.covered"`                       // key EPC
 	Scanned         operators.Out[event.TransferScanned]   `name:"transfer.scanned"`                  // key SKU
+
+	Taken operators.Out[event.TagTaken] `name:"tag.taken" since:"feature.ExitEvidence"` // key SKU
+
+	Sensors operators.Query[operators.NoQuestion, Sensors] `name:"sensors" call:"answerSensors" route:"/v1/sensors/{location}" help:"What a location has learned about its RFID readers and its POS"`
 
 	Heard    operators.Publication[reference.Gate] `name:"heard" shared:"true"`
 	Index    reference.GateIndex                   `opts:"part"`
@@ -37,6 +45,13 @@ type Operator struct {
 	shares    operators.Table[Share]    `name:"shares" lifetime:"passagesKept"`    // of pooled shipments, by the rows that they would have
 	searches  operators.Table[Search]   `name:"searches" lifetime:"passagesKept"`  // that go on in steps, by passage
 	offers    operators.Table[Offer]    `name:"offers" lifetime:"passagesKept"`    // likewise, by movement
+
+	doors       operators.Table[Door]             `name:"doors" lifetime:"learnedKept"` // by zone
+	tills       operators.Table[Tills]            `name:"tills" rows:"1" lifetime:"learnedKept"`
+	alertTally  operators.Table[AlertTally]       `name:"alert_tally" rows:"1" lifetime:"learnedKept"`
+	readRate    operators.Table[event.CountRated] `name:"read_rate" rows:"1" lifetime:"learnedKept"`
+	nearby      operators.Table[NearbyTag]        `name:"nearby" lifetime:"nearbyKept"`            // by EPC
+	openReturns operators.Table[OpenReturns]      `name:"open_returns" lifetime:"openReturnsKept"` // by SKU
 
 	docked     operators.Table[Ref]       `name:"docked" lifetime:"state.Day"`       // passages that were counted → load
 	loads      operators.Table[Load]      `name:"loads" lifetime:"freightKept"`      // by start and first tag
@@ -77,16 +92,22 @@ func (o *Operator) recordPassage(c operators.Context, p *Passage) error {
 		o.Heard.Publish(c, operators.RowKey(c.Key(), p.Role), reference.Gate{Role: p.Role})
 		o.Heard.Publish(c, c.Key(), reference.Gate{})
 	}
-	if p.Role == event.RoleDock {
+	switch {
+	case p.Role == event.RoleDock:
 		o.addToLoad(c, p)
-	} else {
+	case c.Level() < feature.ExitEvidence:
+		o.judgePassage(c, p)
+	case p.Role == event.RoleExit:
+		o.judgeExit(c, p)
+	default:
+		o.noteSale(c, p.Time) // a till's antenna clears its tags even while its sales don't arrive
 		o.judgePassage(c, p)
 	}
 	return nil
 }
 
 func (o *Operator) readPolicy(c operators.Context) *event.GatesPolicy {
-	return &policy.Stock(c, o.Policies).Stock.Gates
+	return policy.Gates(c, o.Policies)
 }
 
 // emitAlert sends an alert, registers it for responses and returns its decision id.

@@ -2,6 +2,7 @@ package gate
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"anabranch.dev/internal/lib/feature"
@@ -25,6 +26,8 @@ type Search struct {
 	First string `v:"first"` // the rows of the first and the last sale that it may take from another tag
 	Last  string `v:"last"`
 	Later string `v:"later"` // the row of the last tag that passLater has found
+
+	HasReadOlder bool `v:"read_older" since:"feature.ExitEvidence" rare:"true"` // passOlder is over
 }
 
 // coveringKinds are searched for a free unit by the first passes.
@@ -35,6 +38,13 @@ const (
 	passEarlier = int64(len(coveringKinds)) // the first tag that left before that sale
 	passLater   = passEarlier + 1           // or else the last that left after this tag
 )
+
+// passOlder comes before passEarlier. It reads the sales that were made more than usualStay ago. If the first pass did,
+// each buyer would take the unit of a missed one and leave a newer unit over, which in the end a thief would take.
+const passOlder = passLater + 1
+
+// usualStay is how long after paying nearly all customers have left.
+const usualStay = 30 * state.Minute
 
 // seeker is the working state of one step of a search.
 type seeker struct {
@@ -92,7 +102,7 @@ func (s *seeker) coverPassage(v *Verdict) (holder *Verdict) {
 		return nil
 	}
 	switch {
-	case s.isPaused || s.First == "":
+	case s.isPaused || s.First == "" || p.IsFaint:
 	case p.Role == event.RoleTill:
 		holder = s.findHolderForTill(p)
 	case c.Level() >= feature.BuyerLeavesAfter:
@@ -104,6 +114,7 @@ func (s *seeker) coverPassage(v *Verdict) (holder *Verdict) {
 	case holder == nil:
 		o.saveVerdict(c, v)
 	default:
+		holder.Passage.IsFaint = holder.Passage.IsFaint || o.isDwarfed(c, &holder.Passage, p)
 		o.takeCover(c, v, o.releaseCover(c, holder))
 	}
 	return holder
@@ -142,19 +153,64 @@ func (s *seeker) findFreeUnit(p *Passage) (free *Movement) {
 	if p.Role == event.RoleTill {
 		kinds = kinds[:1]
 	}
+	recent := s.findRecentEnd(p)
 	for s.Pass < int64(len(kinds)) && free == nil && !s.isPaused {
-		kind := kinds[s.Pass]
-		scanPass(s, s.o.tableOf(kind), operators.RowKey(kind, p.Tag.SKU), p.Time, func(row string, m *Movement) bool {
-			switch {
-			case !s.o.canCover(s.c, m, p):
-			case m.freeUnits() > 0:
-				free = new(*m)
-			case mayBeBoughtBy(m, p):
-				s.First, s.Last = cmp.Or(s.First, row), row
-			}
-			return free == nil
-		})
+		kind, from := kinds[s.Pass], p.Time
+		if kind == event.BookedSale {
+			from = recent
+		}
+		free = s.scanMovements(p, kind, from, math.MaxInt64)
 	}
+	switch {
+	case s.isPaused || recent == p.Time || s.HasReadOlder:
+		return free
+	case free != nil:
+		s.o.probeOldSales(s.c, p.Tag.SKU, p.Time, recent)
+		return free
+	}
+	return s.findOldSale(p, recent)
+}
+
+// findOldSale makes passOlder, if that is due.
+func (s *seeker) findOldSale(p *Passage, recent state.Time) (free *Movement) {
+	if s.Pass == passEarlier && s.From == "" {
+		s.Pass = passOlder
+	}
+	if s.Pass == passOlder {
+		if free = s.scanMovements(p, event.BookedSale, p.Time, recent); !s.isPaused {
+			s.Pass, s.HasReadOlder = passEarlier, true
+		}
+	}
+	// A slow clock makes prompt buyers seem late.
+	if free != nil && p.Time-free.Time > usualStay && !s.o.acceptLateTag(s.c) {
+		return nil
+	}
+	return free
+}
+
+// findRecentEnd returns the end of the oldest sale that the first pass reads.
+func (s *seeker) findRecentEnd(p *Passage) state.Time {
+	if p.Role != event.RoleExit || p.Signal.Reads == 0 {
+		return p.Time
+	}
+	slowness := max(0, -s.o.readTills(s.c).Clock.findOffset())
+	return p.Time + max(0, s.o.readPolicy(s.c).SaleWindow-usualStay-slowness)
+}
+
+// scanMovements makes a pass over the movements that end within a span, and returns a copy of the first with a free unit.
+func (s *seeker) scanMovements(p *Passage, kind string, from, until state.Time) (free *Movement) {
+	scanPass(s, s.o.tableOf(kind), operators.RowKey(kind, p.Tag.SKU), from, func(row string, m *Movement) bool {
+		switch {
+		case m.Until >= until:
+			return false
+		case !s.o.canCover(s.c, m, p):
+		case m.freeUnits() > 0:
+			free = new(*m)
+		case mayBeBoughtBy(m, p):
+			s.First, s.Last = min(cmp.Or(s.First, row), row), max(s.Last, row)
+		}
+		return free == nil
+	})
 	return free
 }
 
@@ -172,11 +228,15 @@ func (s *seeker) findHolderForExit(p *Passage) (holder *Verdict) {
 	first, _ := o.sales.Get(c, s.First)
 	last, _ := o.sales.Get(c, s.Last)
 	if s.Pass == passEarlier {
+		until := last.Time
+		if p.Signal.Reads > 0 { // a stray read yields even if it came after the sale
+			until = p.Time
+		}
 		scanPass(s, o.passages, prefix, first.From, func(_ string, h *Verdict) bool {
-			if h.Passage.Time <= last.Time && s.mayYield(h, p) {
+			if h.Passage.Time <= until && s.mayYield(h, p) {
 				holder = new(*h)
 			}
-			return h.Passage.Time <= last.Time && holder == nil
+			return h.Passage.Time <= until && holder == nil
 		})
 	}
 	if s.Pass != passLater || holder != nil {
@@ -199,13 +259,16 @@ func (s *seeker) findHolderForExit(p *Passage) (holder *Verdict) {
 	return &later
 }
 
-// mayYield reports whether h holds a sale that p may take: it left before that sale, or after p.
+// mayYield reports whether h holds a sale that p may take: it is a stray read, or left before that sale or after p.
 func (s *seeker) mayYield(h *Verdict, p *Passage) bool {
 	if h.Kind != event.BookedSale || h.Passage.Role != event.RoleExit || h.Returned {
 		return false
 	}
 	m := s.o.sales.Stored(s.c, h.Cover)
-	return m != nil && mayBeBoughtBy(m, p) && s.o.canCover(s.c, m, p) && (h.Passage.Time < m.Time || h.Passage.Time > p.Time)
+	if m == nil || !mayBeBoughtBy(m, p) || !s.o.canCover(s.c, m, p) || s.o.isDwarfed(s.c, p, &h.Passage) {
+		return false
+	}
+	return h.Passage.IsFaint || s.o.isDwarfed(s.c, &h.Passage, p) || h.Passage.Time < m.Time || h.Passage.Time > p.Time
 }
 
 // findHolderForTill serves a till's read that arrives after a tag at an exit has taken its sale.

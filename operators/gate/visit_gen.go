@@ -15,9 +15,15 @@ import (
 func (o *Checkout) Declare(d *operators.Declaration) {
 	o.Judged = operators.Emits[Passage](d, "passage.judged")
 	o.Changed = operators.Emits[event.TagMarked](d, "tag.marked")
+	o.Nearby = operators.Emits[NearbyTag](d, "tag.nearby")
+	o.Nearby.Since = feature.ExitEvidence
+	o.SoldFound = operators.Emits[event.TagFound](d, "tag.found")
+	o.SoldFound.Since = feature.ExitEvidence
 	o.Passed = operators.On(d, "tag.passed", o.recordRead)
 	o.Marked = operators.On(d, "tag.marked", o.markTag)
 	o.Covered = operators.On(d, "tag.covered", o.coverTag)
+	o.Found = operators.On(d, "tag.found", o.recordFound)
+	o.Found.Since = feature.ExitEvidence
 	o.Items = operators.Reads[reference.Item](d, "items")
 	o.marks = operators.Keeps[Marks](d, "marks", operators.MaxRows(1), operators.Lifetime(marksKept))
 	o.stays = operators.Keeps[Stays](d, "stays", operators.MaxRows(1), operators.Lifetime(passagesKept))
@@ -49,8 +55,18 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Marked = operators.Emits[event.TagMarked](d, "tag.marked")
 	o.Covered = operators.Emits[TagCovered](d, "tag.covered")
 	o.Scanned = operators.Emits[event.TransferScanned](d, "transfer.scanned")
+	o.Taken = operators.Emits[event.TagTaken](d, "tag.taken")
+	o.Taken.Since = feature.ExitEvidence
 	o.Judged = operators.On(d, "passage.judged", o.recordPassage)
 	o.Booked = operators.On(d, "goods.booked", o.recordMovement)
+	o.Nearby = operators.On(d, "tag.nearby", o.recordNearby)
+	o.Nearby.Since = feature.ExitEvidence
+	o.SoldFound = operators.On(d, "tag.found", o.recordSoldTag)
+	o.SoldFound.Since = feature.ExitEvidence
+	o.Rated = operators.On(d, "count.rated", o.recordReadRate)
+	o.Rated.Since = feature.CountEvidence
+	o.Sensors = operators.Answers(d, "sensors", o.answerSensors)
+	o.Sensors.Lookup = &operators.Lookup{Route: "/v1/sensors/{location}", Help: "What a location has learned about its RFID readers and its POS"}
 	o.Heard = operators.Publishes[reference.Gate](d, "heard")
 	o.Index.Declare(d)
 	o.Products = operators.Reads[event.Product](d, "products")
@@ -64,6 +80,12 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.shares = operators.Keeps[Share](d, "shares", operators.Lifetime(passagesKept))
 	o.searches = operators.Keeps[Search](d, "searches", operators.Lifetime(passagesKept))
 	o.offers = operators.Keeps[Offer](d, "offers", operators.Lifetime(passagesKept))
+	o.doors = operators.Keeps[Door](d, "doors", operators.Lifetime(learnedKept))
+	o.tills = operators.Keeps[Tills](d, "tills", operators.MaxRows(1), operators.Lifetime(learnedKept))
+	o.alertTally = operators.Keeps[AlertTally](d, "alert_tally", operators.MaxRows(1), operators.Lifetime(learnedKept))
+	o.readRate = operators.Keeps[event.CountRated](d, "read_rate", operators.MaxRows(1), operators.Lifetime(learnedKept))
+	o.nearby = operators.Keeps[NearbyTag](d, "nearby", operators.Lifetime(nearbyKept))
+	o.openReturns = operators.Keeps[OpenReturns](d, "open_returns", operators.Lifetime(openReturnsKept))
 	o.docked = operators.Keeps[Ref](d, "docked", operators.Lifetime(state.Day))
 	o.loads = operators.Keeps[Load](d, "loads", operators.Lifetime(freightKept))
 	o.lots = operators.Keeps[Lot](d, "lots", operators.Lifetime(freightKept))
@@ -97,14 +119,72 @@ func OperatorSharedOf(o *Operator) OperatorShared {
 	}
 }
 
+func (x *Bursts) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.Location).String(x.Zone).Int(int64(x.Since)).Int(int64(x.Began)).Struct(e, &x.Latest).Int(x.Earlier).Int(x.Mean).Int(x.Deviation).
+			Int(int64(x.Reported)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Location).String(&x.Zone).Int((*int64)(&x.Since)).Int((*int64)(&x.Began))
+		state.VisitStruct(v, "latest", &x.Latest)
+		d.Fields(4).Int(&x.Earlier).Int(&x.Mean).Int(&x.Deviation).Int((*int64)(&x.Reported))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(69+len(x.Location)+len(x.Zone)).AddStruct(true, &x.Latest)
+	} else {
+		v.String("location", &x.Location)
+		v.String("zone", &x.Zone)
+		v.Time("since", &x.Since)
+		v.Time("began", &x.Began)
+		state.VisitStruct(v, "latest", &x.Latest)
+		v.Int("earlier", &x.Earlier)
+		v.Int("mean", &x.Mean)
+		v.Int("deviation", &x.Deviation)
+		v.Time("reported", &x.Reported)
+	}
+}
+
+func (x *NearbyTag) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Struct(e, &x.Tag).String(x.Zone).Int(int64(x.Since)).Int(int64(x.Last)).Int(x.Sightings))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "tag", &x.Tag)
+		d.Fields(4).String(&x.Zone).Int((*int64)(&x.Since)).Int((*int64)(&x.Last)).Int(&x.Sightings)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(37+len(x.Zone)).AddStruct(true, &x.Tag)
+	} else {
+		state.VisitStruct(v, "tag", &x.Tag)
+		v.String("zone", &x.Zone)
+		v.Time("since", &x.Since)
+		v.Time("last", &x.Last)
+		v.Int("sightings", &x.Sightings)
+	}
+}
+
 func (x *Passage) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Struct(e, &x.Tag).String(x.Role).String(x.Zone).Int(int64(x.Time)).Bool(x.Cleared).Bool(x.Back))
+		if e.Level() >= feature.ExitEvidence {
+			e.End(e.Fields(1).Struct(e, &x.Signal))
+		}
+		if e.Level() >= feature.ExitEvidence && (x.Earlier != 0 || x.Sold != 0 || x.IsFound || x.IsFaint) {
+			e.End(e.Fields(4).Int(x.Earlier).Int(int64(x.Sold)).Bool(x.IsFound).Bool(x.IsFaint))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "tag", &x.Tag)
 		d.Fields(5).String(&x.Role).String(&x.Zone).Int((*int64)(&x.Time)).Bool(&x.Cleared).Bool(&x.Back)
+		if d.Level() >= feature.ExitEvidence {
+			state.VisitStruct(v, "signal", &x.Signal)
+		}
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			d.Fields(4).Int(&x.Earlier).Int((*int64)(&x.Sold)).Bool(&x.IsFound).Bool(&x.IsFaint)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(26+len(x.Role)+len(x.Zone)).AddStruct(true, &x.Tag)
+		if b.Level() >= feature.ExitEvidence {
+			b.Add(5).AddStruct(true, &x.Signal)
+		}
+		if b.Level() >= feature.ExitEvidence && (x.Earlier != 0 || x.Sold != 0 || x.IsFound || x.IsFaint) {
+			b.Add(20)
+		}
 	} else {
 		state.VisitStruct(v, "tag", &x.Tag)
 		v.String("role", &x.Role)
@@ -112,6 +192,15 @@ func (x *Passage) Visit(v state.Visitor) {
 		v.Time("time", &x.Time)
 		v.Bool("cleared", &x.Cleared)
 		v.Bool("back", &x.Back)
+		if v.Level() >= feature.ExitEvidence {
+			state.VisitStruct(v, "signal", &x.Signal)
+		}
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Earlier != 0 || x.Sold != 0 || x.IsFound || x.IsFaint) {
+			v.Int("earlier", &x.Earlier)
+			v.Time("sold", &x.Sold)
+			v.Bool("found", &x.IsFound)
+			v.Bool("faint", &x.IsFaint)
+		}
 	}
 }
 
@@ -146,10 +235,19 @@ func (x *Marks) Visit(v state.Visitor) {
 func (x *Stays) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Structs(e, len(x.List), func(i int) state.Visitable { return &x.List[i] }))
+		if e.Level() >= feature.ExitEvidence {
+			e.End(e.Fields(1).Struct(e, &x.Bursts))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5).AddStructs(len(x.List), func(i int) state.Visitable { return &x.List[i] })
+		if b.Level() >= feature.ExitEvidence {
+			b.Add(5).AddStruct(true, &x.Bursts)
+		}
 	} else {
 		state.VisitStructs(v, "list", &x.List)
+		if v.Level() >= feature.ExitEvidence {
+			state.VisitStruct(v, "bursts", &x.Bursts)
+		}
 	}
 }
 
@@ -254,20 +352,64 @@ func (x *Unmatched) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Door) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Zone).Structs(e, len(x.Bands), func(i int) state.Visitable { return &x.Bands[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Zone)
+		state.VisitStructs(v, "bands", &x.Bands)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Zone)).AddStructs(len(x.Bands), func(i int) state.Visitable { return &x.Bands[i] })
+	} else {
+		v.String("zone", &x.Zone)
+		state.VisitStructs(v, "bands", &x.Bands)
+	}
+}
+
+func (x *Band) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Index).Int(x.Paid).Int(x.Unpaid).Int(x.Found))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Index).Int(&x.Paid).Int(&x.Unpaid).Int(&x.Found)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(36)
+	} else {
+		v.Int("index", &x.Index)
+		v.Int("paid", &x.Paid)
+		v.Int("unpaid", &x.Unpaid)
+		v.Int("found", &x.Found)
+	}
+}
+
 func (x *Verdict) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Struct(e, &x.Passage).String(x.Kind).String(x.Cover).String(x.Incident).Bool(x.Returned))
+		if e.Level() >= feature.ExitEvidence && (x.Arrived != 0 || x.Band != 0 || x.Outcome != 0 || x.IsTimed) {
+			e.End(e.Fields(4).Int(int64(x.Arrived)).Int(x.Band).Int(x.Outcome).Bool(x.IsTimed))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "passage", &x.Passage)
 		d.Fields(4).String(&x.Kind).String(&x.Cover).String(&x.Incident).Bool(&x.Returned)
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			d.Fields(4).Int((*int64)(&x.Arrived)).Int(&x.Band).Int(&x.Outcome).Bool(&x.IsTimed)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(21+len(x.Kind)+len(x.Cover)+len(x.Incident)).AddStruct(true, &x.Passage)
+		if b.Level() >= feature.ExitEvidence && (x.Arrived != 0 || x.Band != 0 || x.Outcome != 0 || x.IsTimed) {
+			b.Add(28)
+		}
 	} else {
 		state.VisitStruct(v, "passage", &x.Passage)
 		v.String("kind", &x.Kind)
 		v.String("cover", &x.Cover)
 		v.String("incident", &x.Incident)
 		v.Bool("returned", &x.Returned)
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Arrived != 0 || x.Band != 0 || x.Outcome != 0 || x.IsTimed) {
+			v.Time("arrived", &x.Arrived)
+			v.Int("band", &x.Band)
+			v.Int("outcome", &x.Outcome)
+			v.Bool("timed", &x.IsTimed)
+		}
 	}
 }
 
@@ -277,15 +419,33 @@ func (x *Incident) Visit(v state.Visitor) {
 		if e.Level() >= feature.SteppedScans {
 			e.End(e.Fields(2).Bool(x.IsIndexed).Int(x.Reported))
 		}
+		if e.Level() >= feature.ExitEvidence {
+			e.End(e.Fields(1).Struct(e, &x.Signal))
+		}
+		if e.Level() >= feature.ExitEvidence && (x.Arrived != 0 || x.Unsold != 0 || x.Earlier != 0 || x.WasHeld || x.WasOffline) {
+			e.End(e.Fields(5).Int(int64(x.Arrived)).Int(x.Unsold).Int(x.Earlier).Bool(x.WasHeld).Bool(x.WasOffline))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Zone).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).String(&x.Alert).Bool(&x.Pending)
 		if d.Level() >= feature.SteppedScans {
 			d.Fields(2).Bool(&x.IsIndexed).Int(&x.Reported)
 		}
+		if d.Level() >= feature.ExitEvidence {
+			state.VisitStruct(v, "signal", &x.Signal)
+		}
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			d.Fields(5).Int((*int64)(&x.Arrived)).Int(&x.Unsold).Int(&x.Earlier).Bool(&x.WasHeld).Bool(&x.WasOffline)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(29 + len(x.Zone) + len(x.Alert))
 		if b.Level() >= feature.SteppedScans {
 			b.Add(10)
+		}
+		if b.Level() >= feature.ExitEvidence {
+			b.Add(5).AddStruct(true, &x.Signal)
+		}
+		if b.Level() >= feature.ExitEvidence && (x.Arrived != 0 || x.Unsold != 0 || x.Earlier != 0 || x.WasHeld || x.WasOffline) {
+			b.Add(29)
 		}
 	} else {
 		v.String("zone", &x.Zone)
@@ -297,21 +457,58 @@ func (x *Incident) Visit(v state.Visitor) {
 			v.Bool("indexed", &x.IsIndexed)
 			v.Int("reported", &x.Reported)
 		}
+		if v.Level() >= feature.ExitEvidence {
+			state.VisitStruct(v, "signal", &x.Signal)
+		}
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Arrived != 0 || x.Unsold != 0 || x.Earlier != 0 || x.WasHeld || x.WasOffline) {
+			v.Time("arrived", &x.Arrived)
+			v.Int("unsold", &x.Unsold)
+			v.Int("earlier", &x.Earlier)
+			v.Bool("held", &x.WasHeld)
+			v.Bool("offline", &x.WasOffline)
+		}
 	}
 }
 
 func (x *Suspect) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).Struct(e, &x.Tag).Bool(x.Unsold).Bool(x.Reported))
+		if e.Level() >= feature.ExitEvidence && (x.IsFound) {
+			e.End(e.Fields(1).Bool(x.IsFound))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "tag", &x.Tag)
 		d.Fields(2).Bool(&x.Unsold).Bool(&x.Reported)
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsFound)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(7).AddStruct(true, &x.Tag)
+		if b.Level() >= feature.ExitEvidence && (x.IsFound) {
+			b.Add(1)
+		}
 	} else {
 		state.VisitStruct(v, "tag", &x.Tag)
 		v.Bool("unsold", &x.Unsold)
 		v.Bool("reported", &x.Reported)
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.IsFound) {
+			v.Bool("found", &x.IsFound)
+		}
+	}
+}
+
+func (x *AlertTally) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Alerted).Int(x.Withdrawn).Int(x.Late).Int(x.Unused))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Alerted).Int(&x.Withdrawn).Int(&x.Late).Int(&x.Unused)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(36)
+	} else {
+		v.Int("alerted", &x.Alerted)
+		v.Int("withdrawn", &x.Withdrawn)
+		v.Int("late", &x.Late)
+		v.Int("unused", &x.Unused)
 	}
 }
 
@@ -319,12 +516,21 @@ func (x *Movement) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).Uint(x.ID).String(x.Kind).String(x.SKU).String(x.Delivery).Int(int64(x.Time)).Int(int64(x.From)).Int(int64(x.Until)).Int(x.Quantity).
 			Int(x.Exited).Structs(e, len(x.Docked), func(i int) state.Visitable { return &x.Docked[i] }))
+		if e.Level() >= feature.ExitEvidence && (x.Arrived != 0 || x.Offset != 0) {
+			e.End(e.Fields(2).Int(int64(x.Arrived)).Int(int64(x.Offset)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).Uint(&x.ID).String(&x.Kind).String(&x.SKU).String(&x.Delivery).Int((*int64)(&x.Time)).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).
 			Int(&x.Quantity).Int(&x.Exited)
 		state.VisitStructs(v, "docked", &x.Docked)
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			d.Fields(2).Int((*int64)(&x.Arrived)).Int((*int64)(&x.Offset))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(74+len(x.Kind)+len(x.SKU)+len(x.Delivery)).AddStructs(len(x.Docked), func(i int) state.Visitable { return &x.Docked[i] })
+		if b.Level() >= feature.ExitEvidence && (x.Arrived != 0 || x.Offset != 0) {
+			b.Add(18)
+		}
 	} else {
 		v.Uint("id", &x.ID)
 		v.String("kind", &x.Kind)
@@ -336,6 +542,10 @@ func (x *Movement) Visit(v state.Visitor) {
 		v.Int("quantity", &x.Quantity)
 		v.Int("exited", &x.Exited)
 		state.VisitStructs(v, "docked", &x.Docked)
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Arrived != 0 || x.Offset != 0) {
+			v.Time("arrived", &x.Arrived)
+			v.Time("offset", &x.Offset)
+		}
 	}
 }
 
@@ -380,6 +590,19 @@ func (x *Offer) Visit(v state.Visitor) {
 	}
 }
 
+func (x *OpenReturns) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Units).Int(int64(x.Last)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Units).Int((*int64)(&x.Last))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("units", &x.Units)
+		v.Time("last", &x.Last)
+	}
+}
+
 func (x *Ref) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).String(x.Row))
@@ -392,18 +615,154 @@ func (x *Ref) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Outage) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Int(x.Unpaid).Int(int64(x.Since)).Structs(e, len(x.Latest), func(i int) state.Visitable { return &x.Latest[i] }).Int(int64(x.Ended)).
+			Int(int64(x.CaughtUp)).Int(int64(x.Alerted)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Unpaid).Int((*int64)(&x.Since))
+		state.VisitStructs(v, "latest", &x.Latest)
+		d.Fields(3).Int((*int64)(&x.Ended)).Int((*int64)(&x.CaughtUp)).Int((*int64)(&x.Alerted))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(50).AddStructs(len(x.Latest), func(i int) state.Visitable { return &x.Latest[i] })
+	} else {
+		v.Int("unpaid", &x.Unpaid)
+		v.Time("since", &x.Since)
+		state.VisitStructs(v, "latest", &x.Latest)
+		v.Time("ended", &x.Ended)
+		v.Time("caught_up", &x.CaughtUp)
+		v.Time("alerted", &x.Alerted)
+	}
+}
+
+func (x *Arrival) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("time", &x.Time)
+	}
+}
+
 func (x *Search) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Int(x.Pass).String(x.From).String(x.First).String(x.Last).String(x.Later))
+		if e.Level() >= feature.ExitEvidence && (x.HasReadOlder) {
+			e.End(e.Fields(1).Bool(x.HasReadOlder))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).Int(&x.Pass).String(&x.From).String(&x.First).String(&x.Last).String(&x.Later)
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.HasReadOlder)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(29 + len(x.From) + len(x.First) + len(x.Last) + len(x.Later))
+		if b.Level() >= feature.ExitEvidence && (x.HasReadOlder) {
+			b.Add(1)
+		}
 	} else {
 		v.Int("pass", &x.Pass)
 		v.String("from", &x.From)
 		v.String("first", &x.First)
 		v.String("last", &x.Last)
 		v.String("later", &x.Later)
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.HasReadOlder) {
+			v.Bool("read_older", &x.HasReadOlder)
+		}
+	}
+}
+
+func (x *Sensors) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).String(x.Location).Int(int64(x.ReadRate)).Int(x.Counts).Int(x.MatchedSales).Int(int64(x.TillDelay)).Int(int64(x.ClockOffset)).
+			Int(int64(x.AlertWait)).Int(int64(x.OfflineSince)).Int(x.AlertedTags).Int(int64(x.WithdrawnShare)).
+			Structs(e, len(x.Exits), func(i int) state.Visitable { return &x.Exits[i] }).Structs(e, len(x.NearExit), func(i int) state.Visitable { return &x.NearExit[i] }).
+			Int(x.NearExitTotal))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(10).String(&x.Location).Int((*int64)(&x.ReadRate)).Int(&x.Counts).Int(&x.MatchedSales).Int((*int64)(&x.TillDelay)).Int((*int64)(&x.ClockOffset)).
+			Int((*int64)(&x.AlertWait)).Int((*int64)(&x.OfflineSince)).Int(&x.AlertedTags).Int((*int64)(&x.WithdrawnShare))
+		state.VisitStructs(v, "exits", &x.Exits)
+		state.VisitStructs(v, "near_exit", &x.NearExit)
+		d.Fields(1).Int(&x.NearExitTotal)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(105+len(x.Location)).AddStructs(len(x.Exits), func(i int) state.Visitable { return &x.Exits[i] }).
+			AddStructs(len(x.NearExit), func(i int) state.Visitable { return &x.NearExit[i] })
+	} else {
+		v.String("location", &x.Location)
+		v.Decimal("read_rate", &x.ReadRate)
+		v.Int("counts", &x.Counts)
+		v.Int("matched_sales", &x.MatchedSales)
+		v.Time("pos_delay_us", &x.TillDelay)
+		v.Time("pos_clock_offset_us", &x.ClockOffset)
+		v.Time("alert_wait_us", &x.AlertWait)
+		v.Time("pos_offline_since", &x.OfflineSince)
+		v.Int("alerted_tags", &x.AlertedTags)
+		v.Decimal("withdrawn_share", &x.WithdrawnShare)
+		state.VisitStructs(v, "exits", &x.Exits)
+		state.VisitStructs(v, "near_exit", &x.NearExit)
+		v.Int("near_exit_total", &x.NearExitTotal)
+	}
+}
+
+func (x *ExitSignals) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Zone).Int(x.Paid).Int(x.UsualSignal).Int(x.IgnoreBelow))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Zone).Int(&x.Paid).Int(&x.UsualSignal).Int(&x.IgnoreBelow)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(32 + len(x.Zone))
+	} else {
+		v.String("zone", &x.Zone)
+		v.Int("paid", &x.Paid)
+		v.Int("usual_signal_dbm", &x.UsualSignal)
+		v.Int("ignored_below_dbm", &x.IgnoreBelow)
+	}
+}
+
+func (x *Tills) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Delay).Struct(e, &x.Clock).Struct(e, &x.Outage))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15).AddStruct(true, &x.Delay).AddStruct(true, &x.Clock).AddStruct(true, &x.Outage)
+	} else {
+		state.VisitStruct(v, "delay", &x.Delay)
+		state.VisitStruct(v, "clock", &x.Clock)
+		state.VisitStruct(v, "outage", &x.Outage)
+	}
+}
+
+func (x *TillDelay) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(x.Sales).Int(x.Late).Int(x.PromptRun).Int(int64(x.LastLate)).Int(int64(x.Longest)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Int(&x.Sales).Int(&x.Late).Int(&x.PromptRun).Int((*int64)(&x.LastLate)).Int((*int64)(&x.Longest))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(45)
+	} else {
+		v.Int("sales", &x.Sales)
+		v.Int("late", &x.Late)
+		v.Int("prompt_run", &x.PromptRun)
+		v.Time("last_late", &x.LastLate)
+		v.Time("longest", &x.Longest)
+	}
+}
+
+func (x *TillClock) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Int(int64(x.Lag)).Int(int64(x.Walk)).Int(x.Walks).Int(int64(x.First)).Int(int64(x.Second)).Int(int64(x.Third)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Int((*int64)(&x.Lag)).Int((*int64)(&x.Walk)).Int(&x.Walks).Int((*int64)(&x.First)).Int((*int64)(&x.Second)).Int((*int64)(&x.Third))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(54)
+	} else {
+		v.Time("lag", &x.Lag)
+		v.Time("walk", &x.Walk)
+		v.Int("walks", &x.Walks)
+		v.Time("first", &x.First)
+		v.Time("second", &x.Second)
+		v.Time("third", &x.Third)
 	}
 }

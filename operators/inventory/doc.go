@@ -38,7 +38,8 @@
 // promised at all; see [Unfound].
 //
 // What RFID tags say is kept beside the book, in an [Observation] per location. A lasting difference
-// adds a step of doubt until it ends, and its missing units are not promised.
+// adds a step of doubt until it ends, and its missing units are not promised. A count makes a
+// difference only of what its read rate can't explain (misses.go). An unpaid exit makes one at once (taken.go).
 package inventory
 
 //go:generate go run anabranch.dev/internal/visitgen .

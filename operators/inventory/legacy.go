@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 )
 
@@ -51,4 +52,10 @@ func meterLegacySupply(tx *txn, sh *shelf, units int64) {
 		s, _ := tx.o.legacySupplies.Get(tx.c, sh.at.Key())
 		tx.o.legacySupplies.Set(tx.c, sh.at.Key(), Supply{Units: s.Units + units})
 	}
+}
+
+// trustSession takes every tag that a session has not read for a missing unit, below feature.CountEvidence.
+func (v *comparison) trustSession(e *event.ItemCounted) *event.ItemCompared {
+	before, gaps := v.measureGaps(e)
+	return v.applyGaps(e, before, gaps)
 }

@@ -42,6 +42,15 @@ type Balance struct {
 	// Sighted is how many units fixed readers have seen that no booking has taken away since.
 	Sighted int64      `v:"sighted"`
 	Gained  state.Time `v:"gained"` // log time of a gain of tags that is not yet in Sighted
+
+	History []PastCount `v:"history" since:"feature.CountEvidence" rare:"true"` // see [pastCounts]
+	Left    int64       `v:"left" since:"feature.CountEvidence" rare:"true"`    // the units that have left since the newest of those
+	// Unconfirmed is the units that the last count has missed, and that Gap does not include.
+	Unconfirmed int64 `v:"unconfirmed" since:"feature.CountEvidence" rare:"true"`
+	// Added is the surplus that counts have booked since the book was last counted by other means.
+	Added   int64      `v:"added" since:"feature.CountEvidence" rare:"true"`
+	Taken   []TakenTag `v:"taken" since:"feature.ExitEvidence" rare:"true"`   // oldest first
+	Alerted state.Time `v:"alerted" since:"feature.ExitEvidence" rare:"true"` // when a tag last left unpaid
 }
 
 // Unseen marks a shelf that has a lasting difference. It is no field of [Shelf], which every order
@@ -64,7 +73,7 @@ type comparison struct {
 var undescribed = &event.Product{}
 
 func (tx *txn) beginComparison(location string) *comparison {
-	v := &comparison{tx: tx, location: location, policy: &policy.Stock(tx.c, tx.o.Policies).Stock.Shelves}
+	v := &comparison{tx: tx, location: location, policy: policy.Shelves(tx.c, tx.o.Policies)}
 	v.product = cmp.Or(tx.o.Products.Get(tx.c, tx.c.Key()), undescribed)
 	v.gtin = event.PadGTIN(v.product.GTIN)
 	v.Observation, _ = tx.o.observations.Get(tx.c, location)
@@ -272,18 +281,25 @@ func (o *Operator) recordPresence(c operators.Context, e *event.ItemSeen) error 
 func (v *comparison) carryForward(b *Balance) {
 	before, now := v.sumBook(b)
 	was, correction, shelves := before+b.Gap, now-before, v.shelvesOf(b)
-	recounted := len(shelves) > 0
+	recounted, came, cameAt := len(shelves) > 0, int64(0), state.Time(0)
 	for _, sh := range shelves {
 		if sh.carriedAt >= b.Counted {
 			correction -= sh.carried
+			came, cameAt = came+sh.carried, max(cameAt, sh.carriedAt)
 		}
-		recounted = recounted && sh.row.Counted > b.Counted
+		recounted = recounted && sh.row.Counted > max(b.Counted, b.Alerted)
 	}
 	gap := b.Gap
-	b.Gap = max(-now, clampUnits(gap-correction, min(0, gap), max(0, gap)))
+	b.Gap = max(-now, closeGap(gap, correction))
 	if recounted {
-		b.Gap = 0
+		b.Gap, b.Unconfirmed, b.Added, b.Taken = 0, 0, 0, nil
 	}
+	b.History = pastCounts(b.History).afterBooking(came, correction)
+	if len(b.History) > 0 {
+		b.Left += max(0, -came)
+	}
+	b.Unconfirmed = clampUnits(b.Unconfirmed+min(0, correction+b.Gap-gap), 0, now+b.Gap)
+	b.followTaken(came, cameAt, b.Gap-gap)
 	// What a pool gives up beyond the tags of its own zones lay in the others.
 	if rest := &v.Balances[0]; b != rest && correction == 0 {
 		rest.Gap -= max(0, min(b.Gap-gap, rest.Gap))
@@ -331,6 +347,10 @@ func (v *comparison) describeItem() event.ShelfItem {
 	for i := range v.Balances {
 		_, book := v.sumBook(&v.Balances[i])
 		item.Book, item.Counted = item.Book+book, max(item.Counted, v.Balances[i].Counted)
+		item.Unconfirmed += v.Balances[i].Unconfirmed
+	}
+	if item.Counted == 0 && len(v.Live) == 0 && v.Balances[0].Alerted != 0 { // only an exit has read it
+		item.Observed = false
 	}
 	if item.Counted != 0 && v.tx.c.Level() >= feature.UnitsSinceCount {
 		item.Since = v.sumSinceCount(item.Zones)

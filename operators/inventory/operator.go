@@ -71,6 +71,8 @@ type Operator struct {
 	Booked  operators.Out[event.GoodsBooked]    `name:"goods.booked" since:"feature.Gates" shared:"true"` // key location
 	Gates   reference.GateIndex                 `opts:"part" shared:"true"`
 
+	Taken operators.In[event.TagTaken] `name:"tag.taken" call:"recordTaken" since:"feature.ExitEvidence" shared:"true"`
+
 	Stock  operators.Query[StockQuestion, StockAnswer]                              `name:"stock" call:"answerStock"`
 	Ledger operators.Query[LedgerQuestion, LedgerAnswer]                            `name:"ledger" call:"answerLedger"`
 	Near   operators.Query[event.StockRequested, event.StockFound]                  `name:"near" call:"answerNear"`
@@ -163,6 +165,8 @@ type Operator struct {
 	unseen       operators.Table[Unseen]      `name:"unseen" rows:"MaxShelves"`                                                          // as shelves
 	listingSteps operators.Steps              `name:"listing" call:"continueListing" bound:"maxListed" pace:"operators.Context.LogTime"` // id: the next shelf to list
 	findingTimer operators.Timer              `name:"finding" call:"reviewFindings"`                                                     // id: location
+
+	countedTags operators.Table[CountedTags] `name:"counted_tags" rows:"MaxShelves"` // by location and pool
 
 	resumeSteps   operators.Steps `name:"again" call:"catchUp" pace:"operators.Context.LogTime"` // id: shelf with unfinished claims, shortfall or level; "": refreshLevels
 	supplyTimer   operators.Timer `name:"supply" call:"serveBacklog"`                            // wakes backorders

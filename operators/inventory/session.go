@@ -24,9 +24,13 @@ func (o *Operator) compareCount(c operators.Context, e *event.ItemCounted) error
 	case !v.isInScope(e):
 	case v.isOutdated(&e.Scope) || v.hasMovedTooOften(e.Scope.Started):
 		answer.Fault = operators.CodeLate
-	default:
-		answer = v.applySession(e)
+	case c.Level() < feature.CountEvidence:
+		answer = v.trustSession(e)
 		v.saveObservation()
+	default:
+		if answer = v.weighSession(e); answer.Deferred == nil {
+			v.saveObservation()
+		}
 	}
 	answer.Item.GTIN = e.GTIN
 	o.Compared.Emit(c, e.Scope.Session, answer)
@@ -61,6 +65,9 @@ func (v *comparison) forgetObservation() {
 	v.markShelves()
 	o.findingTimer.Clear(c, v.location)
 	o.observations.Delete(c, v.location)
+	if o.countedTags.HasRows(c) {
+		o.countedTags.DeletePrefix(c, operators.RowKey(v.location))
+	}
 	o.listAt(c, v.location)
 }
 
@@ -106,7 +113,8 @@ func sightingsOf(e *event.ItemCounted) (first, last state.Time) {
 	return max(e.Scope.Started, cmp.Or(e.First, e.Scope.Ended)), max(e.Scope.Started, cmp.Or(e.Last, e.Scope.Ended))
 }
 
-func (v *comparison) applySession(e *event.ItemCounted) *event.ItemCompared {
+// measureGaps returns each balance's gap before a session, and the gap that its tags show.
+func (v *comparison) measureGaps(e *event.ItemCounted) (before, gaps []int64) {
 	for _, z := range e.Zones {
 		v.ensureBalance(z.Pool)
 	}
@@ -115,7 +123,7 @@ func (v *comparison) applySession(e *event.ItemCounted) *event.ItemCompared {
 			v.ensureBalance(sh.at.Pool)
 		}
 	}
-	before, gaps := v.listProvenGaps(), make([]int64, len(v.Balances))
+	before, gaps = v.listProvenGaps(), make([]int64, len(v.Balances))
 	for i := range v.Balances {
 		b := &v.Balances[i]
 		if _, book := v.sumBook(b); e.Scope.CoversPool(b.Pool) {
@@ -124,6 +132,11 @@ func (v *comparison) applySession(e *event.ItemCounted) *event.ItemCompared {
 			gaps[i] = v.judgeZoneCount(e, b, book, book+before[i]) - book
 		}
 	}
+	return before, gaps
+}
+
+// applyGaps records a session's result, alerts it, and books what the policy allows.
+func (v *comparison) applyGaps(e *event.ItemCounted, before, gaps []int64) *event.ItemCompared {
 	v.recordSession(e, gaps)
 	v.updateFindings(e.Scope.Session)
 	answer := &event.ItemCompared{Item: v.describeItem()}
@@ -249,7 +262,7 @@ func (v *comparison) recordSession(e *event.ItemCounted, gaps []int64) {
 }
 
 func (v *comparison) mayBook(what string) bool {
-	order := []string{event.BookNever, event.BookFullCounts, event.BookCounts, event.BookAlways}
+	order := event.ListBookModes()
 	return slices.Index(order, v.policy.Book) >= slices.Index(order, what) &&
 		(len(v.policy.BookLocations) == 0 || slices.Contains(v.policy.BookLocations, v.location))
 }
@@ -271,6 +284,9 @@ func (v *comparison) bookGap(b *Balance, units int64, at state.Time, document st
 		counted := max(0, before.OnHand-loss-came+left)
 		v.tx.applyCount(sh, counted, asOf, asOf, document)
 		v.tx.recorder.noteBooking(sh, before, counted, asOf, journal.Cause{Kind: journal.RFID, Document: document})
-		b.Gap -= sh.row.OnHand - before.OnHand
+		booked := sh.row.OnHand - before.OnHand
+		b.Gap -= booked
+		b.History = pastCounts(b.History).afterBooking(0, booked)
+		b.followTaken(0, 0, -booked)
 	}
 }

@@ -86,6 +86,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.LowScores = operators.Reads[event.LowScore](d, "low_scores")
 	o.Scanned = operators.On(d, "transfer.scanned", o.receiveScanned)
 	o.Gates.Declare(d)
+	o.Taken = operators.On(d, "tag.taken", o.recordTaken)
+	o.Taken.Since = feature.ExitEvidence
 	o.Stock = operators.Answers(d, "stock", o.answerStock)
 	o.Ledger = operators.Answers(d, "ledger", o.answerLedger)
 	o.Near = operators.Answers(d, "near", o.answerNear)
@@ -154,6 +156,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.unseen = operators.Keeps[Unseen](d, "unseen", operators.MaxRows(MaxShelves))
 	o.listingSteps = operators.OnSteps(d, "listing", operators.Steps{Bound: maxListed, Pace: operators.Context.LogTime}, o.continueListing)
 	o.findingTimer = operators.OnTimer(d, "finding", operators.LogClock, o.reviewFindings)
+	o.countedTags = operators.Keeps[CountedTags](d, "counted_tags", operators.MaxRows(MaxShelves))
 	o.resumeSteps = operators.OnSteps(d, "again", operators.Steps{Pace: operators.Context.LogTime}, o.catchUp)
 	o.supplyTimer = operators.OnTimer(d, "supply", operators.LogClock, o.serveBacklog)
 	o.transferTimer = operators.OnTimer(d, "forgotten_transfer", operators.LogClock, o.writeOff)
@@ -177,6 +180,7 @@ type OperatorShared struct {
 	Scanned         operators.In[event.TransferScanned]
 	Booked          operators.Out[event.GoodsBooked]
 	Gates           reference.GateIndexShared
+	Taken           operators.In[event.TagTaken]
 	DeletionChanged operators.In[reference.DeletionChanged]
 	PositionsAsked  operators.In[event.PositionsRequested]
 	AlertRaised     operators.In[event.StockAlert]
@@ -203,6 +207,7 @@ func OperatorSharedOf(o *Operator) OperatorShared {
 		o.Scanned,
 		o.Booked,
 		reference.GateIndexSharedOf(&o.Gates),
+		o.Taken,
 		o.DeletionChanged,
 		o.PositionsAsked,
 		o.AlertRaised,
@@ -590,6 +595,24 @@ func (x *TransferItem) Visit(v state.Visitor) {
 	}
 }
 
+func (x *PastCount) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).Uint(x.Session).Uint(x.Zones).Int(int64(x.Ended)).Int(x.Gap).Int(x.Came).Int(x.Left).Int(int64(x.MissRate)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).Uint(&x.Session).Uint(&x.Zones).Int((*int64)(&x.Ended)).Int(&x.Gap).Int(&x.Came).Int(&x.Left).Int((*int64)(&x.MissRate))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(63)
+	} else {
+		v.Uint("session", &x.Session)
+		v.Uint("zones", &x.Zones)
+		v.Time("ended", &x.Ended)
+		v.Int("gap", &x.Gap)
+		v.Int("came", &x.Came)
+		v.Int("left", &x.Left)
+		v.Decimal("miss_rate", &x.MissRate)
+	}
+}
+
 func (x *Observation) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Structs(e, len(x.Live), func(i int) state.Visitable { return &x.Live[i] }).
@@ -635,10 +658,30 @@ func (x *ZoneCount) Visit(v state.Visitor) {
 func (x *Balance) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Pool).Bool(x.Watched).Int(int64(x.Counted)).Int(x.Gap).Int(x.Hidden).String(x.Lost).Int(x.Sighted).Int(int64(x.Gained)))
+		if e.Level() >= feature.CountEvidence && (len(x.History) > 0 || x.Left != 0 || x.Unconfirmed != 0 || x.Added != 0 || len(x.Taken) > 0 || x.Alerted != 0) {
+			e.End(e.Fields(4).Structs(e, len(x.History), func(i int) state.Visitable { return &x.History[i] }).Int(x.Left).Int(x.Unconfirmed).Int(x.Added))
+		}
+		if e.Level() >= feature.ExitEvidence && (len(x.Taken) > 0 || x.Alerted != 0) {
+			e.End(e.Fields(2).Structs(e, len(x.Taken), func(i int) state.Visitable { return &x.Taken[i] }).Int(int64(x.Alerted)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.Pool).Bool(&x.Watched).Int((*int64)(&x.Counted)).Int(&x.Gap).Int(&x.Hidden).String(&x.Lost).Int(&x.Sighted).Int((*int64)(&x.Gained))
+		if d.Level() >= feature.CountEvidence && d.VisitsRare(false) {
+			state.VisitStructs(v, "history", &x.History)
+			d.Fields(3).Int(&x.Left).Int(&x.Unconfirmed).Int(&x.Added)
+		}
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			state.VisitStructs(v, "taken", &x.Taken)
+			d.Fields(1).Int((*int64)(&x.Alerted))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(56 + len(x.Pool) + len(x.Lost))
+		if b.Level() >= feature.CountEvidence && (len(x.History) > 0 || x.Left != 0 || x.Unconfirmed != 0 || x.Added != 0 || len(x.Taken) > 0 || x.Alerted != 0) {
+			b.Add(32).AddStructs(len(x.History), func(i int) state.Visitable { return &x.History[i] })
+		}
+		if b.Level() >= feature.ExitEvidence && (len(x.Taken) > 0 || x.Alerted != 0) {
+			b.Add(14).AddStructs(len(x.Taken), func(i int) state.Visitable { return &x.Taken[i] })
+		}
 	} else {
 		v.String("pool", &x.Pool)
 		v.Bool("watched", &x.Watched)
@@ -648,6 +691,16 @@ func (x *Balance) Visit(v state.Visitor) {
 		v.String("lost", &x.Lost)
 		v.Int("sighted", &x.Sighted)
 		v.Time("gained", &x.Gained)
+		if v.Level() >= feature.CountEvidence && state.VisitsRare(v, len(x.History) > 0 || x.Left != 0 || x.Unconfirmed != 0 || x.Added != 0 || len(x.Taken) > 0 || x.Alerted != 0) {
+			state.VisitStructs(v, "history", &x.History)
+			v.Int("left", &x.Left)
+			v.Int("unconfirmed", &x.Unconfirmed)
+			v.Int("added", &x.Added)
+		}
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, len(x.Taken) > 0 || x.Alerted != 0) {
+			state.VisitStructs(v, "taken", &x.Taken)
+			v.Time("alerted", &x.Alerted)
+		}
 	}
 }
 
@@ -1298,6 +1351,32 @@ func (x *OrderedPool) Visit(v state.Visitor) {
 		v.Time("arrives", &x.Arrives)
 		v.Int("received", &x.Received)
 		v.Bool("overdue", &x.Overdue)
+	}
+}
+
+func (x *CountedTags) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bytes(x.Packed))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bytes(&x.Packed)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Packed))
+	} else {
+		v.Bytes("packed", &x.Packed)
+	}
+}
+
+func (x *TakenTag) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Hash).Int(int64(x.Time)).Bool(x.WasCounted))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.Hash).Int((*int64)(&x.Time)).Bool(&x.WasCounted)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19)
+	} else {
+		v.Uint("hash", &x.Hash)
+		v.Time("time", &x.Time)
+		v.Bool("counted", &x.WasCounted)
 	}
 }
 

@@ -18,6 +18,8 @@ func BuiltIn(r operators.Reader, name string) *event.Policy {
 		return findBuiltInActions(r)
 	case name == NameIdentity:
 		return findBuiltInIdentity(r)
+	case name == NameStock:
+		return findBuiltInStock(r)
 	case name == NameDeadlines && operators.LevelOf(r) < feature.Deadlines:
 		p := Default(name)
 		p.Deadlines.Enabled = false // they begin with the upgrade
@@ -36,6 +38,8 @@ func NewClusterDefault(name string) *event.Policy {
 	switch name {
 	case NameIdentity:
 		p.Identity.AnonymousRetention = defaultAnonymousRetention
+	case NameStock:
+		p.Stock.Shelves.Book = event.BookSurplus
 	case NameReports:
 		p.Reports.CountSales = true
 	case NameDeadlines:

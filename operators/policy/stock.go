@@ -13,11 +13,50 @@ import (
 // NameStock names the policy of tags, shelves, gates and stock proposals.
 const NameStock = "stock"
 
-var builtInStock = Default(NameStock)
+var (
+	builtInStock = newBuiltIns(NameStock)
+	// legacyStock is the built-in policy below feature.ExitEvidence.
+	legacyStock = newLegacyStock()
+)
 
-// Stock returns the stock policy in force. It must not be modified.
+func newLegacyStock() *event.Policy {
+	p := Default(NameStock)
+	p.Stock.Gates.SaleWindow = 30 * state.Minute
+	return p
+}
+
+// findBuiltInStock lets counts correct the book only in clusters where they have done so from the first event.
+func findBuiltInStock(r operators.Reader) *event.Policy {
+	switch {
+	case operators.LevelOf(r) < feature.ExitEvidence:
+		return legacyStock
+	case operators.IsFoundedSince(r, feature.CountEvidence):
+		return builtInStock.founded
+	}
+	return builtInStock.upgraded
+}
+
+func findStockInForce(r operators.Reader, policies operators.Broadcast[event.Policy]) *event.StockPolicy {
+	if published := policies.Get(r, NameStock); published != nil {
+		return published.Stock
+	}
+	return findBuiltInStock(r).Stock
+}
+
+// Gates returns the gates section of the stock policy in force. It must not be modified.
+func Gates(r operators.Reader, policies operators.Broadcast[event.Policy]) *event.GatesPolicy {
+	return &findStockInForce(r, policies).Gates
+}
+
+// Shelves returns the shelves section of the stock policy in force. It must not be modified.
+func Shelves(r operators.Reader, policies operators.Broadcast[event.Policy]) *event.ShelvesPolicy {
+	return &findStockInForce(r, policies).Shelves
+}
+
+// Stock returns the stock policy in force. It must not be modified. Every order reads it, so it does not ask which
+// built-in policy the cluster has: use [Gates] and [Shelves] for the sections in which those differ.
 func Stock(r operators.Reader, policies operators.Broadcast[event.Policy]) *event.Policy {
-	return cmp.Or(policies.Get(r, NameStock), builtInStock)
+	return cmp.Or(policies.Get(r, NameStock), builtInStock.upgraded)
 }
 
 const defaultMinEvidence = 8
@@ -72,7 +111,11 @@ func (k *checker) checkShelves(p *event.ShelvesPolicy) {
 	k.checkRange("shelves.missing_after_us", int64(p.MissingAfter), second, 7*day)
 	k.checkRange("shelves.surplus_after_us", int64(p.SurplusAfter), second, 7*day)
 	k.checkRange("shelves.misplaced_after_us", int64(p.MisplacedAfter), second, 7*day)
-	k.checkOneOf("shelves.book", []string{p.Book}, []string{event.BookNever, event.BookFullCounts, event.BookCounts, event.BookAlways})
+	modes := event.ListBookModes()
+	if k.level < feature.CountEvidence {
+		modes = slices.DeleteFunc(modes, func(mode string) bool { return mode == event.BookSurplus })
+	}
+	k.checkOneOf("shelves.book", []string{p.Book}, modes)
 	k.checkOneOf("shelves.tagged", []string{p.Tagged}, []string{event.TaggedSeen, event.TaggedCategory, event.TaggedGTIN})
 }
 

@@ -57,6 +57,8 @@ type place struct {
 	Zone     string     `v:"zone"`
 	Time     state.Time `v:"time"`
 	Item     bool       `v:"item"` // its code is a sale item's
+
+	Level int64 `v:"level" since:"feature.ExitEvidence" rare:"true"` // of the signal at an exit
 }
 
 // TagLabelled (tag → bucket) says what a tag counts as.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/rfid/smurf"
@@ -79,9 +80,14 @@ func (o *Reader) routeReads(c operators.Context, e *ReadsRelayed) error {
 		tag, at, route := IdentifyTag(r.EPC), t.time.correctTime(epoch, batch.Sent), t.findRoute(r.Antenna)
 		switch a, session := route.antenna, findSession(sessions, at); {
 		case a != nil && isGate(a.Role):
-			o.Sighted.Emit(c, tag.EPC, newSighted(tag, a, at))
+			s := newSighted(tag, a, at)
+			if a.Role == event.RoleExit {
+				s.Signal = measureSignal(c, r)
+			}
+			o.Sighted.Emit(c, tag.EPC, s)
 		case session != nil:
 			s := &event.TagSighted{Tag: tag, Location: session.Location, Zone: batch.Zone, Session: session.Session, Time: max(at, session.From)}
+			s.Signal = measureSignal(c, r)
 			if a != nil {
 				s.Zone = cmp.Or(s.Zone, a.Zone)
 			}
@@ -115,6 +121,13 @@ func (o *Reader) routeReads(c operators.Context, e *ReadsRelayed) error {
 
 func (o *Reader) emitLeft(c operators.Context, s *event.TagSighted) {
 	o.Left.Emit(c, bucketKey(s.Location, bucketOf(s.Tag.EPC)), s)
+}
+
+func measureSignal(c operators.Context, r *event.EpochRead) event.Signal {
+	if c.Level() < feature.ExitEvidence {
+		return event.Signal{}
+	}
+	return event.NewSignal(r.RSSI, r.Count)
 }
 
 func newSighted(tag event.Tag, a *event.Reader, at state.Time) *event.TagSighted {

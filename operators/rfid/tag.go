@@ -29,6 +29,8 @@ type Tag struct {
 	Passed   operators.Out[event.TagPassed]        `name:"tag.passed"`    // key: EPC
 	Counted  operators.Out[event.TagCounted]       `name:"tag.counted"`   // key: session
 
+	Found operators.Out[event.TagFound] `name:"tag.found" since:"feature.ExitEvidence"` // key: EPC
+
 	Status operators.Query[operators.NoQuestion, TagStatus] `name:"status" call:"queryStatus"`
 
 	Readers  operators.Broadcast[event.Reader]   `name:"readers"`
@@ -97,8 +99,12 @@ func (o *Tag) recordRead(c operators.Context, e *event.TagRead) error {
 		}
 	}
 	if c.Level() >= feature.TagPresence {
+		reads := []event.EpochRead{{EPC: e.EPC, Antenna: e.Antenna, RSSI: e.RSSI}}
+		if e.Count > 1 && c.Level() >= feature.ExitEvidence {
+			reads[0].Count = e.Count
+		}
 		o.Relay.Emit(c, e.Reader, &ReadsRelayed{Tried: sku != "", Batch: event.TagsRead{Reader: e.Reader, Sent: c.EventTime(),
-			Reads: []event.EpochRead{{EPC: e.EPC, Antenna: e.Antenna, RSSI: e.RSSI}}}})
+			Reads: reads}})
 	}
 	if sku == "" {
 		return nil

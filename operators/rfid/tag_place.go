@@ -15,6 +15,10 @@ const (
 	markRetention     = 400 * state.Day // customers come back wearing what they bought
 	// exitPause separates two passages. A tag that an exit reads all the time lies near the door.
 	exitPause = 30 * state.Second
+	// exitMemory is for how long after an exit read the gates can take it back.
+	exitMemory = 3 * state.Day
+	// uploadDelay is how much later than a handheld's read its batch may be stamped.
+	uploadDelay = 10 * state.Minute
 )
 
 // recordMove follows a bucket. Of two locations that see the tag, the later one keeps it.
@@ -38,7 +42,27 @@ func (o *Tag) recordMove(c operators.Context, e *TagMoved) error {
 	if o.fact.Count(c)+o.deletedFact.Count(c)+o.mark.Count(c) > 0 {
 		o.sendLabel(c)
 	}
+	if o.wasGone(c, e.Place.Time, 0) {
+		tag := event.Tag{EPC: c.Key(), SKU: o.findSKU(c, "")}
+		if tag.SKU == "" && e.Place.Item {
+			tag.GTIN = gtinOfKey(tag.EPC)
+		}
+		o.Found.Emit(c, c.Key(), &event.TagFound{Tag: tag, Location: e.Place.Location, Time: e.Place.Time})
+	}
 	return nil
+}
+
+// wasGone reports whether a read inside a store is news to the gates: the tag was sold, or has lately passed an exit.
+// The read may have happened up to slack before its time.
+func (o *Tag) wasGone(c operators.Context, at, slack state.Time) bool {
+	if c.Level() < feature.ExitEvidence {
+		return false
+	}
+	if exit := o.sightings.Stored(c, event.RoleExit); exit != nil && at-exit.Time <= exitMemory {
+		return exit.Time+slack < at
+	}
+	mark := o.mark.Stored(c, "")
+	return mark != nil && mark.Sold && mark.Time < at
 }
 
 func (o *Tag) leaveLocation(c operators.Context, location string, at state.Time) {
@@ -48,10 +72,16 @@ func (o *Tag) leaveLocation(c operators.Context, location string, at state.Time)
 // keepSighting stores the latest sighting by antennas of a role, and returns the one before.
 func (o *Tag) keepSighting(c operators.Context, role string, p place) place {
 	before, _ := o.sightings.Get(c, role)
-	if p.Time >= before.Time && p != before {
+	if p.Time >= before.Time && p != before && !p.isWeakerRepeatOf(before) {
 		o.sightings.Set(c, role, p)
 	}
 	return before
+}
+
+// isWeakerRepeatOf reports whether an exit has read a tag better in the same epoch.
+func (p place) isWeakerRepeatOf(before place) bool {
+	return p.Level < before.Level && epochOf(p.Time) == epochOf(before.Time) && p.Location == before.Location &&
+		p.Zone == before.Zone
 }
 
 func (o *Tag) recordSighting(c operators.Context, e *event.TagSighted) error {
@@ -65,19 +95,24 @@ func (o *Tag) recordSighting(c operators.Context, e *event.TagSighted) error {
 		}
 		return nil
 	}
-	before := o.keepSighting(c, e.Role, place{Location: e.Location, Zone: e.Zone, Time: e.Time, Item: e.Tag.GTIN != ""})
+	seen := place{Location: e.Location, Zone: e.Zone, Time: e.Time, Item: e.Tag.GTIN != ""}
+	if e.Role == event.RoleExit {
+		seen.Level = e.Signal.Level()
+	}
+	before := o.keepSighting(c, e.Role, seen)
 	current, present := o.place.Get(c, "")
 	left := e.Gone || e.Location != "" && e.Location != current.Location
 	switch {
 	case e.Session != "":
 		o.countTag(c, tag, e)
 	case isGate(e.Role):
-		if before.Location == e.Location && before.Zone == e.Zone && epochOf(e.Time) <= epochOf(before.Time) {
+		isRepeat := before.Location == e.Location && before.Zone == e.Zone && epochOf(e.Time) <= epochOf(before.Time)
+		if isRepeat && !before.isWeakerRepeatOf(seen) {
 			return operators.ErrDuplicate
 		}
 		mark, _ := o.mark.Get(c, "")
 		o.Passed.Emit(c, c.Key(), &event.TagPassed{Tag: tag, Location: e.Location, Zone: e.Zone, Role: e.Role, Reader: e.Reader,
-			Time: e.Time, Pool: e.Pool, Sold: mark.Sold})
+			Time: e.Time, Pool: e.Pool, Sold: mark.Sold, Signal: e.Signal})
 		left = left || e.Role == event.RoleExit && e.Time-before.Time > exitPause
 	case e.Role == event.RoleShelf && !e.Gone && e.Time >= o.findLastSighting(c).Time:
 		o.Placed.Emit(c, bucketKey(e.Location, bucketOf(c.Key())), e)
@@ -101,7 +136,8 @@ func (o *Tag) countTag(c operators.Context, tag event.Tag, e *event.TagSighted) 
 		leftOut = event.LeftOutSold
 	}
 	if leftOut == "" || c.Level() >= feature.CountLeftOut {
-		o.Counted.Emit(c, e.Session, &event.TagCounted{Tag: tag, Session: e.Session, Zone: e.Zone, Time: e.Time, LeftOut: leftOut})
+		o.Counted.Emit(c, e.Session, &event.TagCounted{Tag: tag, Session: e.Session, Zone: e.Zone, Time: e.Time, LeftOut: leftOut,
+			Signal: e.Signal, WasGone: o.wasGone(c, e.Time, uploadDelay)})
 	}
 }
 

@@ -88,6 +88,8 @@ func (o *Tag) Declare(d *operators.Declaration) {
 	o.Placed = operators.Emits[event.TagSighted](d, "tag.placed")
 	o.Passed = operators.Emits[event.TagPassed](d, "tag.passed")
 	o.Counted = operators.Emits[event.TagCounted](d, "tag.counted")
+	o.Found = operators.Emits[event.TagFound](d, "tag.found")
+	o.Found.Since = feature.ExitEvidence
 	o.Read = operators.On(d, operators.InputType[event.TagRead](), o.recordRead)
 	o.Read.Source = &operators.Source{Topic: "rfid", Key: func(v state.Visitable) string { e := v.(*event.TagRead); return TagKey(e) }, Idempotent: true}
 	o.Moved = operators.On(d, "tag.moved", o.recordMove)
@@ -431,15 +433,27 @@ func (x *TagMoved) Visit(v state.Visitor) {
 func (x *place) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Location).String(x.Zone).Int(int64(x.Time)).Bool(x.Item))
+		if e.Level() >= feature.ExitEvidence && (x.Level != 0) {
+			e.End(e.Fields(1).Int(x.Level))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Location).String(&x.Zone).Int((*int64)(&x.Time)).Bool(&x.Item)
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.Level)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(20 + len(x.Location) + len(x.Zone))
+		if b.Level() >= feature.ExitEvidence && (x.Level != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.String("location", &x.Location)
 		v.String("zone", &x.Zone)
 		v.Time("time", &x.Time)
 		v.Bool("item", &x.Item)
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Level != 0) {
+			v.Int("level", &x.Level)
+		}
 	}
 }
 

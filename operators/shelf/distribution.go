@@ -58,7 +58,7 @@ func (o *Operator) distributeCount(c operators.Context, session string) (operato
 	if next != "" {
 		return operators.More(session), nil
 	}
-	o.Distributed.Emit(c, session, &event.CountDistributed{Items: d.Items})
+	o.Distributed.Emit(c, session, &event.CountDistributed{Items: d.Items, Earlier: o.readRate.Stored(c, "")})
 	return operators.Done(), nil
 }
 
@@ -75,7 +75,11 @@ func (o *Operator) sumTallies(r operators.Reader, s *event.CountScope, item *eve
 		if len(s.Zones) == 1 { // a handheld need not say what the session does
 			seen.Zone = s.Zones[0]
 		}
+		if t.IsFaint {
+			seen.Zone = ""
+		}
 		count.Zones = event.AddTags(count.Zones, seen)
+		count.Hashes = addHashes(count.Hashes, seen.Pool, t.Hashes)
 		count.First, count.Last = min(cmp.Or(count.First, t.First), t.First), max(count.Last, t.Last)
 		return true
 	}
@@ -86,4 +90,21 @@ func (o *Operator) sumTallies(r operators.Reader, s *event.CountScope, item *eve
 	}
 	o.tallies.Scan(r, operators.RowKey(s.Session)+itemKey("", count.GTIN), add)
 	return count
+}
+
+// addHashes appends a tally's tags to those of its pool. It leaves out a tally that would exceed the limit of all pools.
+func addHashes(pools []event.PoolHashes, pool string, hashes []byte) []event.PoolHashes {
+	total := event.CountTagHashes(hashes)
+	for i := range pools {
+		total += event.CountTagHashes(pools[i].Hashes)
+	}
+	if len(hashes) == 0 || total > event.MaxHashedTags {
+		return pools
+	}
+	i := slices.IndexFunc(pools, func(p event.PoolHashes) bool { return p.Pool == pool })
+	if i < 0 {
+		return append(pools, event.PoolHashes{Pool: pool, Hashes: hashes})
+	}
+	pools[i].Hashes = slices.Concat(pools[i].Hashes, hashes)
+	return pools
 }

@@ -161,6 +161,13 @@ type Count struct {
 
 	Packaging int64 `v:"packaging" since:"feature.CountLeftOut"` // tags of cases, pallets and components, which are no units
 	Sold      int64 `v:"sold" since:"feature.CountLeftOut"`      // tags that were sold before they were seen
+
+	// The share of the expected tags that it has read, or 0 until it is done.
+	ReadRate state.Decimal `v:"read_rate" since:"feature.CountEvidence" rare:"true"`
+	// True if it has skipped a part of its scope, or an upload was lost.
+	IsIncomplete bool     `v:"incomplete" since:"feature.CountEvidence" rare:"true"`
+	Uncovered    []string `v:"uncovered_zones" since:"feature.CountEvidence" rare:"true"` // as far as they are known
+	Unjudged     int64    `v:"unjudged" since:"feature.CountEvidence" rare:"true"`        // SKUs whose missed tags lie there
 }
 
 // Statuses of a session.

@@ -25,6 +25,9 @@ type Operator struct {
 	DeletionChanged   operators.In[reference.DeletionChanged]  `name:"deletion.changed" call:"forwardDeletion" since:"feature.UnfitPlaces"`
 	DeletionForwarded operators.Out[reference.DeletionChanged] `name:"deletion.changed" since:"feature.UnfitPlaces"` // key SKU
 
+	Rated       operators.In[event.CountRated]  `name:"count.rated" call:"learnReadRate" since:"feature.CountEvidence"`
+	RateLearned operators.Out[event.CountRated] `name:"count.rated" since:"feature.CountEvidence"` // key location
+
 	Products operators.Broadcast[event.Product]  `name:"products"`
 	Items    operators.Broadcast[reference.Item] `name:"items"`
 
@@ -37,6 +40,8 @@ type Operator struct {
 	categories    operators.Table[Mark]         `name:"categories" rows:"maxRows"`         // of which a tag was seen
 	tallies       operators.Table[event.Tally]  `name:"tallies" lifetime:"tagsKept"`       // by session, item as its tags name it, and zone
 	distributions operators.Table[Distribution] `name:"distributions" lifetime:"tagsKept"` // by session
+
+	readRate operators.Table[event.CountRated] `name:"read_rate" rows:"1"`
 
 	joinSteps  operators.Steps `name:"join" call:"joinProducts" bound:"stepRows" pause:"stepPause"`    // id: the next unknown GTIN to look up
 	countSteps operators.Steps `name:"step" call:"distributeCount" bound:"stepRows" pause:"stepPause"` // id: session

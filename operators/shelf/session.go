@@ -25,6 +25,12 @@ type Session struct {
 	RequestIndex  operators.Out[event.IndexRequested] `name:"index.requested"`
 	PlaceObserved operators.Out[event.PlaceObserved]  `name:"place.observed" since:"feature.PlaceScores"` // key location
 
+	AskAgain        operators.Out[event.ItemCounted]     `name:"item.counted" since:"feature.CountEvidence"`               // key SKU
+	Rated           operators.Out[event.CountRated]      `name:"count.rated" since:"feature.CountEvidence"`                // key location
+	Alert           operators.Out[event.StockAlert]      `name:"stock.alert" topic:"alerts" since:"feature.CountEvidence"` // key location
+	AlertRegistered operators.Out[event.AlertRegistered] `name:"alert.told" since:"feature.CountEvidence"`                 // key decision id
+	Found           operators.Out[event.TagFound]        `name:"tag.found" since:"feature.ExitEvidence"`                   // key EPC
+
 	Readers  operators.Broadcast[event.Reader] `name:"readers"`
 	Policies operators.Broadcast[event.Policy] `name:"policies"`
 
@@ -38,6 +44,14 @@ type Session struct {
 	answers  operators.Table[Mark]                   `name:"answers" lifetime:"tagsKept"`  // by SKU
 	expected operators.Table[event.CountDistributed] `name:"expected" lifetime:"tagsKept"` // one row
 	coverage operators.Table[Coverage]               `name:"coverage" lifetime:"tagsKept"` // one row
+
+	signals     operators.Table[SignalSum]  `name:"signals" lifetime:"tagsKept"`      // one row
+	zoneRatings operators.Table[ZoneRating] `name:"zone_ratings" lifetime:"tagsKept"` // by zone
+	rating      operators.Table[Rating]     `name:"rating" lifetime:"tagsKept"`       // one row
+	deferred    operators.Table[Deferred]   `name:"deferred" lifetime:"tagsKept"`     // by SKU
+	asked       operators.Table[Mark]       `name:"asked" lifetime:"tagsKept"`        // the SKUs whose second answer is awaited
+
+	askSteps operators.Steps `name:"ask" call:"askAgain" bound:"stepRows" pause:"stepPause"`
 
 	closeTimer operators.Timer `name:"close" call:"closeSession"` // ends the grace, or abandons the session
 
@@ -175,12 +189,18 @@ func (o *Session) advanceSession(c operators.Context, s Count) {
 	}
 }
 
-// recordTag counts a tag once, in the zone where it was seen last.
+// recordTag counts a tag once, in the zone with the best evidence.
 func (o *Session) recordTag(c operators.Context, e *event.TagCounted) error {
 	s := o.loadCount(c)
 	was, known := o.tags.Get(c, e.Tag.EPC)
-	if known && (!s.takesTags() || !isNewer(e, &was)) {
-		return nil
+	if e.WasGone && !was.WasGone && s.Location != "" {
+		o.Found.Emit(c, e.Tag.EPC, &event.TagFound{Tag: e.Tag, Location: s.Location, Time: e.Time})
+	}
+	if known {
+		hasChanged := false
+		if e, hasChanged = mergeSightings(e, &was); !hasChanged || !s.takesTags() {
+			return nil
+		}
 	}
 	o.tags.Set(c, e.Tag.EPC, *e)
 	switch {
@@ -232,6 +252,9 @@ func (o *Session) tallyItem(c operators.Context, s *Count, e *event.TagCounted, 
 	}
 	t.Seen.Tags += tags
 	t.First, t.Last = min(t.First, e.Time), max(t.Last, e.Time)
+	if e.Signal.Reads > 0 {
+		o.addEvidence(c, &t, e, tags)
+	}
 	o.tallies.Set(c, key, t)
 }
 
@@ -251,10 +274,12 @@ func (o *Session) closeSession(c operators.Context, _ string) error {
 	switch {
 	case s.Status != StatusEnding || c.LogTime()-c.EventTime() > tagsKept/2: // or an outage has cost it tags
 		s.Status, s.Ended = StatusAbandoned, cmp.Or(s.Ended, c.LogTime())
+		o.reportUnused(c, &s)
 		o.advanceSession(c, s)
 		return nil
 	case len(s.Zones) == 0 && s.Tags == s.Unidentified+s.Packaging+s.Sold:
 		s.Status = StatusEmpty
+		o.reportUnused(c, &s)
 		o.count.Set(c, "", s)
 		return nil
 	}
@@ -290,7 +315,7 @@ func (o *Session) sendTallies(c operators.Context, from string) (operators.Progr
 		if t.Seen.Zone != "" && !scope.CoversZone(t.Seen.Zone) {
 			s.Outside += t.Seen.Tags
 		} else if t.Seen.Tags > 0 {
-			t.Seen.Pool = o.findPool(c, t.Seen.Zone, s.Zones)
+			t.Seen.Pool, t.IsFaint = o.findPool(c, t.Seen.Zone, s.Zones), o.isFaint(c, &t)
 			o.Tallied.Emit(c, s.Location, &t)
 		}
 	}
@@ -343,6 +368,7 @@ func (o *Session) recordComparison(c operators.Context, e *event.ItemCompared) e
 		return nil
 	}
 	o.removeItem(c, itemKey("", item.GTIN))
+	isAwaited := o.noteAnswer(c, e)
 	if item.Observed && o.items.Stored(c, itemKey(item.SKU, "")) == nil {
 		o.addCoverage(c, item)
 		o.putItem(c, item)
@@ -350,7 +376,7 @@ func (o *Session) recordComparison(c operators.Context, e *event.ItemCompared) e
 			s.Booked++
 		}
 	}
-	if e.Fault != "" && o.answers.Stored(c, item.SKU) == nil {
+	if e.Fault != "" && isAwaited {
 		s.Skipped++
 	}
 	o.answers.Set(c, item.SKU, Mark{Since: c.LogTime()})
@@ -359,13 +385,17 @@ func (o *Session) recordComparison(c operators.Context, e *event.ItemCompared) e
 }
 
 func (o *Session) expectComparisons(c operators.Context, e *event.CountDistributed) error {
-	o.expected.Set(c, "", *e)
+	o.expected.Set(c, "", event.CountDistributed{Items: e.Items})
+	if e.Earlier != nil && o.rating.Count(c) == 0 {
+		o.rating.Set(c, "", Rating{Earlier: *e.Earlier})
+	}
 	o.storeProgress(c, o.loadCount(c))
 	return nil
 }
 
 func (o *Session) storeProgress(c operators.Context, s Count) {
-	if e, known := o.expected.Get(c, ""); known && int64(o.answers.Count(c)) >= e.Items && s.Status != StatusDone {
+	e, known := o.expected.Get(c, "")
+	if known && int64(o.answers.Count(c)) >= e.Items && s.Status != StatusDone && o.finishRating(c, &s) {
 		s.Status = StatusDone
 		o.reportCoverage(c, &s)
 	}

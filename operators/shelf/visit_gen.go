@@ -29,12 +29,16 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.RequestIndex = operators.Emits[event.IndexRequested](d, "index.requested")
 	o.DeletionForwarded = operators.Emits[reference.DeletionChanged](d, "deletion.changed")
 	o.DeletionForwarded.Since = feature.UnfitPlaces
+	o.RateLearned = operators.Emits[event.CountRated](d, "count.rated")
+	o.RateLearned.Since = feature.CountEvidence
 	o.Changed = operators.On(d, "presence.changed", o.updatePresence)
 	o.Listed = operators.On(d, "item.listed", o.listItem)
 	o.Tallied = operators.On(d, "count.tallied", o.recordTally)
 	o.Closed = operators.On(d, "count.closed", o.beginDistribution)
 	o.DeletionChanged = operators.On(d, "deletion.changed", o.forwardDeletion)
 	o.DeletionChanged.Since = feature.UnfitPlaces
+	o.Rated = operators.On(d, "count.rated", o.learnReadRate)
+	o.Rated.Since = feature.CountEvidence
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.Items = operators.Reads[reference.Item](d, "items")
 	o.Shelf = operators.Answers(d, "shelf", o.answerShelf)
@@ -45,6 +49,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.categories = operators.Keeps[Mark](d, "categories", operators.MaxRows(maxRows))
 	o.tallies = operators.Keeps[event.Tally](d, "tallies", operators.Lifetime(tagsKept))
 	o.distributions = operators.Keeps[Distribution](d, "distributions", operators.Lifetime(tagsKept))
+	o.readRate = operators.Keeps[event.CountRated](d, "read_rate", operators.MaxRows(1))
 	o.joinSteps = operators.OnSteps(d, "join", operators.Steps{Bound: stepRows, Pause: stepPause}, o.joinProducts)
 	o.countSteps = operators.OnSteps(d, "step", operators.Steps{Bound: stepRows, Pause: stepPause}, o.distributeCount)
 	o.deletionSteps = operators.OnSteps(d, "deletion", operators.Steps{Bound: stepRows, Pause: stepPause}, o.notifySKUs)
@@ -65,6 +70,17 @@ func (o *Session) Declare(d *operators.Declaration) {
 	o.RequestIndex = operators.Emits[event.IndexRequested](d, "index.requested")
 	o.PlaceObserved = operators.Emits[event.PlaceObserved](d, "place.observed")
 	o.PlaceObserved.Since = feature.PlaceScores
+	o.AskAgain = operators.Emits[event.ItemCounted](d, "item.counted")
+	o.AskAgain.Since = feature.CountEvidence
+	o.Rated = operators.Emits[event.CountRated](d, "count.rated")
+	o.Rated.Since = feature.CountEvidence
+	o.Alert = operators.Emits[event.StockAlert](d, "stock.alert")
+	o.Alert.Sink = &operators.Sink{Topic: "alerts"}
+	o.Alert.Since = feature.CountEvidence
+	o.AlertRegistered = operators.Emits[event.AlertRegistered](d, "alert.told")
+	o.AlertRegistered.Since = feature.CountEvidence
+	o.Found = operators.Emits[event.TagFound](d, "tag.found")
+	o.Found.Since = feature.ExitEvidence
 	o.Started = operators.On(d, operators.InputType[event.CountStarted](), o.startSession)
 	o.Started.Source = &operators.Source{Topic: "rfid", Key: func(v state.Visitable) string { e := v.(*event.CountStarted); return e.Session }}
 	o.Started.Since = feature.CountSessions
@@ -85,6 +101,12 @@ func (o *Session) Declare(d *operators.Declaration) {
 	o.answers = operators.Keeps[Mark](d, "answers", operators.Lifetime(tagsKept))
 	o.expected = operators.Keeps[event.CountDistributed](d, "expected", operators.Lifetime(tagsKept))
 	o.coverage = operators.Keeps[Coverage](d, "coverage", operators.Lifetime(tagsKept))
+	o.signals = operators.Keeps[SignalSum](d, "signals", operators.Lifetime(tagsKept))
+	o.zoneRatings = operators.Keeps[ZoneRating](d, "zone_ratings", operators.Lifetime(tagsKept))
+	o.rating = operators.Keeps[Rating](d, "rating", operators.Lifetime(tagsKept))
+	o.deferred = operators.Keeps[Deferred](d, "deferred", operators.Lifetime(tagsKept))
+	o.asked = operators.Keeps[Mark](d, "asked", operators.Lifetime(tagsKept))
+	o.askSteps = operators.OnSteps(d, "ask", operators.Steps{Bound: stepRows, Pause: stepPause}, o.askAgain)
 	o.closeTimer = operators.OnTimer(d, "close", operators.LogClock, o.closeSession)
 	o.tallySteps = operators.OnSteps(d, "step", operators.Steps{Bound: stepRows, Pause: stepPause}, o.sendTallies)
 	o.zoneSteps = operators.OnSteps(d, "zones", operators.Steps{Bound: stepReaders, Since: feature.SteppedScans}, o.findZones)
@@ -102,6 +124,17 @@ func (x *Coverage) Visit(v state.Visitor) {
 		v.Int("known", &x.Known)
 		v.Int("unknown", &x.Unknown)
 		v.Int("missing", &x.Missing)
+	}
+}
+
+func (x *Deferred) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Count).Structs(e, len(x.Reads), func(i int) state.Visitable { return &x.Reads[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStruct(true, &x.Count).AddStructs(len(x.Reads), func(i int) state.Visitable { return &x.Reads[i] })
+	} else {
+		state.VisitStruct(v, "count", &x.Count)
+		state.VisitStructs(v, "reads", &x.Reads)
 	}
 }
 
@@ -202,6 +235,9 @@ func (x *Count) Visit(v state.Visitor) {
 		if e.Level() >= feature.CountLeftOut {
 			e.End(e.Fields(2).Int(x.Packaging).Int(x.Sold))
 		}
+		if e.Level() >= feature.CountEvidence && (x.ReadRate != 0 || x.IsIncomplete || len(x.Uncovered) > 0 || x.Unjudged != 0) {
+			e.End(e.Fields(4).Int(int64(x.ReadRate)).Bool(x.IsIncomplete).Strings(e, x.Uncovered).Int(x.Unjudged))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Session).String(&x.Status).String(&x.Location)
 		state.VisitStrings(v, "zones", &x.Zones)
@@ -210,10 +246,18 @@ func (x *Count) Visit(v state.Visitor) {
 		if d.Level() >= feature.CountLeftOut {
 			d.Fields(2).Int(&x.Packaging).Int(&x.Sold)
 		}
+		if d.Level() >= feature.CountEvidence && d.VisitsRare(false) {
+			d.Fields(2).Int((*int64)(&x.ReadRate)).Bool(&x.IsIncomplete)
+			state.VisitStrings(v, "uncovered_zones", &x.Uncovered)
+			d.Fields(1).Int(&x.Unjudged)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(97 + len(x.Session) + len(x.Status) + len(x.Location)).AddStrings(x.Zones).AddStrings(x.Readers)
 		if b.Level() >= feature.CountLeftOut {
 			b.Add(18)
+		}
+		if b.Level() >= feature.CountEvidence && (x.ReadRate != 0 || x.IsIncomplete || len(x.Uncovered) > 0 || x.Unjudged != 0) {
+			b.Add(24).AddStrings(x.Uncovered)
 		}
 	} else {
 		v.String("session", &x.Session)
@@ -232,6 +276,12 @@ func (x *Count) Visit(v state.Visitor) {
 		if v.Level() >= feature.CountLeftOut {
 			v.Int("packaging", &x.Packaging)
 			v.Int("sold", &x.Sold)
+		}
+		if v.Level() >= feature.CountEvidence && state.VisitsRare(v, x.ReadRate != 0 || x.IsIncomplete || len(x.Uncovered) > 0 || x.Unjudged != 0) {
+			v.Decimal("read_rate", &x.ReadRate)
+			v.Bool("incomplete", &x.IsIncomplete)
+			state.VisitStrings(v, "uncovered_zones", &x.Uncovered)
+			v.Int("unjudged", &x.Unjudged)
 		}
 	}
 }
@@ -267,5 +317,66 @@ func (x *FewCounts) Visit(v state.Visitor) {
 		b.Add(5).AddStructs(len(x.Counts), func(i int) state.Visitable { return &x.Counts[i] })
 	} else {
 		state.VisitStructs(v, "counts", &x.Counts)
+	}
+}
+
+func (x *ZoneRating) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Zone).Int(x.Items).Int(x.Short).Int(x.Wiped).Struct(e, &x.All).Struct(e, &x.Usual))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Zone).Int(&x.Items).Int(&x.Short).Int(&x.Wiped)
+		state.VisitStruct(v, "all", &x.All)
+		state.VisitStruct(v, "usual", &x.Usual)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(42+len(x.Zone)).AddStruct(true, &x.All).AddStruct(true, &x.Usual)
+	} else {
+		v.String("zone", &x.Zone)
+		v.Int("items", &x.Items)
+		v.Int("short", &x.Short)
+		v.Int("wiped", &x.Wiped)
+		state.VisitStruct(v, "all", &x.All)
+		state.VisitStruct(v, "usual", &x.Usual)
+	}
+}
+
+func (x *Misses) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Expected).Int(x.Missed))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Expected).Int(&x.Missed)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("expected", &x.Expected)
+		v.Int("missed", &x.Missed)
+	}
+}
+
+func (x *Rating) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Earlier).Struct(e, &x.Usual).Bool(x.IsDone))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "earlier", &x.Earlier)
+		state.VisitStruct(v, "usual", &x.Usual)
+		d.Fields(1).Bool(&x.IsDone)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11).AddStruct(true, &x.Earlier).AddStruct(true, &x.Usual)
+	} else {
+		state.VisitStruct(v, "earlier", &x.Earlier)
+		state.VisitStruct(v, "usual", &x.Usual)
+		v.Bool("done", &x.IsDone)
+	}
+}
+
+func (x *SignalSum) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Levels).Int(x.Tags))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Levels).Int(&x.Tags)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("levels", &x.Levels)
+		v.Int("tags", &x.Tags)
 	}
 }

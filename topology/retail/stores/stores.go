@@ -72,7 +72,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 
 	s.connectTags(b)
 	s.connectFittingRooms(b, people)
-	s.connectShelves(b, master, orders)
+	s.connectShelves(b, master, orders, people)
 	s.connectGates(b, master, orders, people)
 
 	f.Tag = rfid.TagSharedOf(s.tag)
@@ -104,7 +104,7 @@ func (s *stages) connectFittingRooms(b *topology.Builder, people *customers.Feat
 }
 
 // connectShelves connects count sessions and what fixed readers see with the book.
-func (s *stages) connectShelves(b *topology.Builder, master *masterdata.Feature, orders *ordering.Feature) {
+func (s *stages) connectShelves(b *topology.Builder, master *masterdata.Feature, orders *ordering.Feature, people *customers.Feature) {
 	topology.Connect(b, s.bucket.Changed, s.shelves.Changed, aside)
 	topology.Connect(b, s.shelves.Seen, orders.Inventory.Seen, aside)
 	topology.Connect(b, orders.Inventory.Listed, s.shelves.Listed, aside)
@@ -120,6 +120,11 @@ func (s *stages) connectShelves(b *topology.Builder, master *masterdata.Feature,
 	topology.Connect(b, s.shelves.Distributed, s.count.Distributed, aside)
 	topology.Connect(b, orders.Inventory.Compared, s.count.Compared, aside)
 	topology.Connect(b, s.count.PlaceObserved, orders.Acceptance.Observed, aside)
+
+	topology.Connect(b, s.count.AskAgain, orders.Inventory.ItemCounted, aside)
+	topology.Connect(b, s.count.Rated, s.shelves.Rated, aside)
+	topology.Connect(b, s.shelves.RateLearned, s.gate.Rated, aside)
+	topology.Connect(b, s.count.AlertRegistered, people.Alert.Registered, aside)
 
 	topology.Connect(b, s.shelves.RequestIndex, s.census.Requested, aside)
 	topology.Connect(b, s.count.RequestIndex, s.census.Requested, aside)
@@ -140,4 +145,10 @@ func (s *stages) connectGates(b *topology.Builder, master *masterdata.Feature, o
 	topology.Connect(b, orders.Inventory.Booked, s.gate.Booked, aside)
 	topology.Connect(b, s.gate.Scanned, orders.Inventory.Scanned, aside)
 	topology.Connect(b, s.gate.AlertRegistered, people.Alert.Registered, aside)
+
+	topology.Connect(b, s.tag.Found, s.checkout.Found, aside)
+	topology.Connect(b, s.count.Found, s.checkout.Found, aside)
+	topology.Connect(b, s.checkout.SoldFound, s.gate.SoldFound, aside)
+	topology.Connect(b, s.checkout.Nearby, s.gate.Nearby, aside)
+	topology.Connect(b, s.gate.Taken, orders.Inventory.Taken, aside)
 }

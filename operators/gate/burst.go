@@ -1,0 +1,164 @@
+package gate
+
+import (
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// This file is the part of [Checkout] that judges an exit read by the tag's own history. The reads of a few seconds form
+// a burst. A tag with many similar bursts sits near the exit, and only a clearly stronger burst is its departure.
+
+// Bursts are a tag's recent reads at one exit.
+type Bursts struct {
+	Location string       `v:"location"`
+	Zone     string       `v:"zone"`
+	Since    state.Time   `v:"since"`  // start of the first burst
+	Began    state.Time   `v:"began"`  // start of the latest burst
+	Latest   event.Signal `v:"latest"` // of that burst
+	Earlier  int64        `v:"earlier"`
+	// Mean and Deviation describe the levels of the earlier bursts, in 1/levelScale dB.
+	Mean      int64      `v:"mean"`
+	Deviation int64      `v:"deviation"`
+	Reported  state.Time `v:"reported"` // when the gates last heard that the tag sits there
+}
+
+// NearbyTag ("tag.nearby", checkout → gates) is an unsold tag that an exit keeps reading.
+type NearbyTag struct {
+	Tag       event.Tag  `v:"tag"`
+	Zone      string     `v:"zone"`
+	Since     state.Time `v:"since"`
+	Last      state.Time `v:"last"` // accurate to [nearbyReportGap]
+	Sightings int64      `v:"sightings"`
+}
+
+const (
+	// burstSpan is about how long it takes to walk through a door.
+	burstSpan = 5 * state.Second
+	// departureSpan is how long after a passage's first read a stronger burst still belongs to the same departure.
+	departureSpan = state.Minute
+
+	// A tag sits near the exit after so many earlier bursts, if the first was at least nearbySpan ago.
+	nearbyBursts    = 3
+	nearbySpan      = 5 * state.Minute
+	nearbyReportGap = state.Hour
+
+	levelScale     = 16
+	averagedBursts = 8
+	// A burst is unusual if it exceeds the mean by bandWidth plus so many mean deviations.
+	unusualDeviations = 3
+
+	// returnWalk is how long before its return an item was carried in.
+	returnWalk = 15 * state.Minute
+)
+
+// addRead extends the latest burst or begins one. A sale or a return since changedAt has moved the tag.
+func (b *Bursts) addRead(e *event.TagPassed, changedAt state.Time) {
+	isKnown := b.Location == e.Location && b.Zone == e.Zone && e.Time-b.Began <= passagesKept
+	switch {
+	case !isKnown || b.Since < changedAt && changedAt <= e.Time:
+		*b = Bursts{Location: e.Location, Zone: e.Zone, Since: e.Time, Began: e.Time, Latest: e.Signal}
+	case e.Time-b.Began <= burstSpan:
+		b.Latest = b.Latest.Add(e.Signal)
+	default:
+		b.Earlier++
+		distance := b.Latest.Level()*levelScale - b.Mean
+		b.Mean += distance / min(b.Earlier, averagedBursts)
+		if b.Earlier > 1 {
+			b.Deviation += (max(distance, -distance) - b.Deviation) / min(b.Earlier-1, averagedBursts)
+		}
+		b.Began, b.Latest = e.Time, e.Signal
+	}
+}
+
+// isStray reports whether the latest burst is an ordinary one of a tag that sits near the exit.
+func (b *Bursts) isStray() bool {
+	usual := b.Mean + bandWidth*levelScale + unusualDeviations*b.Deviation
+	return b.Earlier >= nearbyBursts && b.Began-b.Since >= nearbySpan && b.Latest.Level()*levelScale <= usual
+}
+
+// recordExitRead begins a passage, strengthens one, or finds that the tag has not left.
+func (o *Checkout) recordExitRead(c operators.Context, e *event.TagPassed, p Passage) {
+	row := o.copyStays(c)
+	m, _ := o.marks.Get(c, "")
+	b := &row.Bursts
+	b.addRead(e, max(m.Sold, m.Till, m.Returned))
+	p.Signal, p.Earlier = b.Latest, b.Earlier
+
+	i := slices.IndexFunc(row.List, func(s Stay) bool { return !s.Passage.IsFound && s.includesRead(e) })
+	switch {
+	case b.isStray():
+		o.retractPassages(c, row.List, e.Location, e.Time-nearbySpan)
+		o.reportNearby(c, b, p.Tag, m)
+	case i < 0:
+		row.List = o.beginStay(c, row.List, e, p, m)
+	case row.List[i].isOvertakenBy(&p, m):
+		o.retractPassage(c, &row.List[i])
+		row.List = o.beginStay(c, row.List, e, p, m)
+	default:
+		o.extendStay(c, &row.List[i], &p)
+	}
+	o.stays.Set(c, "", row)
+}
+
+// isOvertakenBy reports whether a stay was only a stray read before a departure. The departure then needs a passage of
+// its own, because the customer may have paid in between.
+func (s *Stay) isOvertakenBy(p *Passage, m Marks) bool {
+	isStronger := p.Signal.Level() >= s.Passage.Signal.Level()+2*bandWidth
+	isSettled := s.Passage.Cleared || m.Covered == s.Passage.Time
+	return isStronger && p.Time-s.Passage.Time > departureSpan && !isSettled && s.Passage.Signal.Reads > 0
+}
+
+// extendStay sends the passage again if its signal has reached another band.
+func (o *Checkout) extendStay(c operators.Context, s *Stay, p *Passage) {
+	s.Until = max(s.Until, p.Time)
+	if bandOf(p.Signal) > bandOf(s.Passage.Signal) {
+		s.Passage.Signal = p.Signal
+		o.Judged.Emit(c, s.Location, new(s.Passage))
+	}
+}
+
+func (o *Checkout) reportNearby(c operators.Context, b *Bursts, tag event.Tag, m Marks) {
+	if b.Began-b.Reported < nearbyReportGap || m.lastSale() > m.Returned {
+		return
+	}
+	b.Reported = b.Began
+	o.Nearby.Emit(c, b.Location, &NearbyTag{Tag: tag, Zone: b.Zone, Since: b.Since, Last: b.Began, Sightings: b.Earlier + 1})
+}
+
+// retractPassages tells the gates that the tag had not left when their exits read it up to a time.
+func (o *Checkout) retractPassages(c operators.Context, stays []Stay, location string, until state.Time) {
+	for i := range stays {
+		if s := &stays[i]; s.Location == location && s.Passage.Time <= until {
+			o.retractPassage(c, s)
+		}
+	}
+}
+
+// retractPassage does not send a cleared passage, which is no suspect. But that must not become one if its sale is revoked.
+func (o *Checkout) retractPassage(c operators.Context, s *Stay) {
+	p := &s.Passage
+	if p.Role != event.RoleExit || p.IsFound {
+		return
+	}
+	if p.IsFound = true; !p.Cleared {
+		o.Judged.Emit(c, s.Location, new(*p))
+	}
+}
+
+// recordFound takes a read from inside a location. A tag that is marked as sold may have been returned there.
+func (o *Checkout) recordFound(c operators.Context, e *event.TagFound) error {
+	if row := o.copyStays(c); len(row.List) > 0 {
+		o.retractPassages(c, row.List, e.Location, e.Time-1)
+		o.stays.Set(c, "", row)
+	}
+	found := *e
+	m, _ := o.marks.Get(c, "")
+	found.Tag, found.Sold = o.identifyTag(c, e.Tag), m.lastSale()
+	if found.Sold > m.Returned && found.Tag.SKU != "" {
+		o.SoldFound.Emit(c, e.Location, &found)
+	}
+	return nil
+}

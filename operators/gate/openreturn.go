@@ -1,0 +1,60 @@
+package gate
+
+import (
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// A door may miss an item on its way out or in. A return without EPCs then can't tell which tag came back.
+
+// OpenReturns are the returned units of an SKU whose tags are not known. The next sold tags of the SKU that are read
+// inside the location are taken for them. Without a return, such a tag is a customer's, or waits to be collected.
+type OpenReturns struct {
+	Units int64      `v:"units"`
+	Last  state.Time `v:"last"`
+}
+
+// Limit (stores): How long a return without EPCs waits for a count or shelf antenna to find its tag.
+// Beyond: The tag stays marked as sold, so its theft raises no alert.
+const openReturnsKept = 92 * state.Day
+
+func (o *Operator) addOpenReturns(c operators.Context, ret *Movement, units int64) {
+	if units == 0 {
+		return
+	}
+	open, _ := o.openReturns.Get(c, ret.SKU)
+	o.openReturns.Set(c, ret.SKU, OpenReturns{Units: open.Units + units, Last: max(open.Last, ret.Time)})
+}
+
+func (o *Operator) recordSoldTag(c operators.Context, e *event.TagFound) error {
+	open, known := o.openReturns.Get(c, e.Tag.SKU)
+	if !known || open.Last <= e.Sold {
+		return nil
+	}
+	if open.Units--; open.Units == 0 {
+		o.openReturns.Delete(c, e.Tag.SKU)
+	} else {
+		o.openReturns.Set(c, e.Tag.SKU, open)
+	}
+	o.Marked.Emit(c, e.Tag.EPC, &event.TagMarked{Time: open.Last})
+	return nil
+}
+
+// clearCarriedIn takes the suspect tags that passed just before a return for the returned goods, whose purchase the door
+// has missed. It returns the units that are left.
+func (o *Operator) clearCarriedIn(c operators.Context, ret *Movement, units int64) int64 {
+	w := window{sku: ret.SKU, from: ret.Time - returnWalk, until: ret.Time}
+	suspects, _ := o.listVerdicts(c, w, stepRows, func(v *Verdict) bool { return v.Incident != "" })
+	for _, v := range slices.Backward(suspects) {
+		if units == 0 {
+			break
+		}
+		v.Passage.IsFound = true
+		o.markReturned(c, v, ret.Time)
+		units--
+	}
+	return units
+}

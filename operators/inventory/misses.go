@@ -1,0 +1,127 @@
+package inventory
+
+import (
+	"slices"
+
+	"anabranch.dev/operators/fixed"
+	"anabranch.dev/state"
+)
+
+// A handheld misses some tags in every count, and other ones the next time. So a unit is taken to be missing only if the
+// read rate can't explain that it went unread: in one count, or in several counts in a row.
+//
+// The test needs to know how many units none of the last counts has read. So a count does not stay as it was made. When a
+// later count reads a tag that an earlier one missed, the tag was there all along, and the earlier count is corrected.
+
+// PastCount is what a session has shown about a balance, corrected by the sessions since.
+type PastCount struct {
+	Session uint64     `v:"session"` // a hash of its name
+	Zones   uint64     `v:"zones"`   // a hash of its zones; 0 if it has counted the whole balance
+	Ended   state.Time `v:"ended"`
+	Gap     int64      `v:"gap"` // the units known to have been there, minus the book
+	// Came is the units that came since, and whose tags no count has read yet. Those were not there to be missed.
+	Came int64 `v:"came"`
+	// Left is the units that left before the next count. No count can correct a miss of their tags.
+	Left int64 `v:"left"`
+	// MissRate is the chance that it missed a unit. It is one if the session did not look where units are lacking.
+	MissRate state.Decimal `v:"miss_rate"`
+}
+
+// pastCounts are a balance's latest counts, the newest first.
+type pastCounts []PastCount
+
+const (
+	// maxPastCounts is the number of bits in a tag's history; see tagHistory.
+	maxPastCounts = 8
+	// chanceOdds are the odds against chance at which a shortfall counts as real.
+	chanceOdds = 200
+	// A surplus is confirmed by two of the last surplusCounts that are surplusGap apart. A customer's own goods, or a
+	// delivery that is not recorded yet, are rarely there for both.
+	surplusCounts = 4
+	surplusGap    = 12 * state.Hour
+
+	billion = 1_000_000_000 // the scale of a probability
+)
+
+// findMissing returns how many of the book's units are missing beyond doubt. Those that were missing before stay so
+// while no count reads them. areTagsFollowed is false if the counts are not corrected, so that their misses don't add up.
+func (p pastCounts) findMissing(book, missingBefore int64, areTagsFollowed bool) int64 {
+	// By the number of counts: the units that none of them has read, and the chance of that for one unit.
+	var unread, chance [maxPastCounts]int64
+	for i := range p {
+		unread[i], chance[i] = max(0, -p[i].Gap), min(fixed.MulDiv(int64(billion), p[i].MissRate, state.One), billion-1)
+		if i > 0 {
+			unread[i] = min(unread[i], unread[i-1])
+			if areTagsFollowed {
+				// This count has missed the same unit, or one of those that left.
+				again := min(fixed.MulDiv(p[i].MissRate, 1+p[i].Left, 1), state.One)
+				chance[i] = fixed.MulDiv(chance[i-1], again, state.One)
+			} else {
+				chance[i] = min(chance[i], chance[i-1])
+			}
+		}
+	}
+	missing := min(missingBefore, unread[min(1, len(p)-1)])
+	// The oldest losses come first, or they would make a new miss look like a part of one large loss.
+	for i := range slices.Backward(p) {
+		if short := unread[i] - missing; short > 0 && isBeyondChance(short, book-missing, chance[i]) {
+			usualMisses := fixed.MulDiv(max(0, book-unread[i]), chance[i], billion-chance[i])
+			missing += max(0, short-usualMisses)
+		}
+	}
+	return missing
+}
+
+// findSurplus returns how many units beyond the book two full counts have found.
+func (p pastCounts) findSurplus() (surplus int64) {
+	recent := p[:min(len(p), surplusCounts)]
+	for i, later := range recent {
+		for _, earlier := range recent[i+1:] {
+			if later.Zones == 0 && earlier.Zones == 0 && later.Ended-earlier.Ended >= surplusGap {
+				surplus = max(surplus, min(later.Gap, earlier.Gap))
+			}
+		}
+	}
+	return surplus
+}
+
+// afterBooking follows a change of the book. Goods that really came or left change no gap. A correction closes each gap as
+// far as it goes.
+func (p pastCounts) afterBooking(came, correction int64) pastCounts {
+	if came <= 0 && correction == 0 {
+		return p
+	}
+	p = slices.Clone(p)
+	for i := range p {
+		p[i].Came += max(0, came)
+		p[i].Gap = closeGap(p[i].Gap, correction)
+	}
+	return p
+}
+
+func closeGap(gap, correction int64) int64 {
+	return clampUnits(gap-correction, min(0, gap), max(0, gap))
+}
+
+// isBeyondChance reports whether it is too unlikely that at least so many of some units are missed, each with a chance.
+// It compares the two tails of the binomial distribution. Each term follows from its neighbour, starting at missed.
+func isBeyondChance(missed, units, chance int64) bool {
+	const start = 1 << 20
+	units, chance = max(units, missed), max(chance, 1)
+	if missed <= fixed.MulDiv(units, chance, billion) {
+		return false
+	}
+	upper := int64(0)
+	for k, term := missed, int64(start); term > 0; k++ {
+		upper += term
+		term = fixed.MulDiv(term, (units-k)*chance, (k+1)*(billion-chance))
+	}
+	needed := upper * (chanceOdds - 1)
+	for k, term := missed, int64(start); k > 0 && term > 0; k-- {
+		term = fixed.MulDiv(term, k*(billion-chance), (units-k+1)*chance)
+		if needed -= term; needed <= 0 {
+			return true
+		}
+	}
+	return false
+}
