@@ -19,6 +19,7 @@ const usualMissRate = state.One / 20
 type balanceCount struct {
 	*Balance
 	book     int64
+	exposed  int64 // the book's units in the session's zones
 	believed int64 // the gap before the session
 	read     int64 // the gap if every unread tag were missing
 	judged   int64 // the gap that the counts prove
@@ -93,7 +94,12 @@ func (v *comparison) addCount(p *balanceCount, e *event.ItemCounted) {
 	if p.isListed = int64(event.CountTagHashes(hashes)) == sumPool(e.Zones, p.Pool); p.isListed {
 		p.tags = tags.addCount(hashes, count.Zones, p.counts[1:])
 	}
-	if hasLooked := p.isFull || p.read < p.believed || e.Scope.CoversZone(p.Lost); !hasLooked && len(earlier) > 0 {
+	p.exposed = p.book
+	switch {
+	case p.isFull:
+	case p.read < p.believed || e.Scope.CoversZone(p.Lost):
+		p.exposed = min(p.book, sumPool(e.Zones, p.Pool)+max(0, -p.read))
+	case len(earlier) > 0: // it has not looked where units are lacking
 		p.counts[0].Gap, p.counts[0].MissRate = min(p.read, p.counts[1].Gap), state.One
 	}
 }
@@ -141,7 +147,7 @@ func (p *balanceCount) judgeGap(ended state.Time) int64 {
 	if p.isFull {
 		p.Taken = slices.DeleteFunc(slices.Clone(p.Taken), func(t TakenTag) bool { return t.Time <= ended })
 	}
-	if missing := p.counts.findMissing(p.book, max(0, -p.believed), p.isListed); missing > 0 {
+	if missing := p.counts.findMissing(p.exposed, max(0, -p.believed), p.isListed); missing > 0 {
 		return -missing
 	}
 	// A surplus that was believed outlasts a few misses, or it would be alerted again and again.
