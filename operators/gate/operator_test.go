@@ -92,6 +92,10 @@ type shop struct {
 	alerts   int
 	standing map[string][]string // by alert, or by place and document of a confirmation
 	onHand   map[string]int64    // by location and SKU
+
+	evidence *event.ExitEvidence // of the latest alert
+	reason   string              // of the latest withdrawal
+	outages  int                 // alerts of offline tills
 }
 
 var glns = map[string]string{"S1": "4012345000115", "S2": "4012345000122"}
@@ -129,9 +133,19 @@ func openShop(t *testing.T, level uint64, groups int) *shop {
 func (s *shop) sendInputs(inputs ...input) {
 	s.t.Helper()
 	for _, in := range inputs {
-		s.followOutput(s.Step(max(0, start+in.at-s.Now())))
-		s.followOutput(s.Tell(in.name, in.value, operatortest.Envelope{Time: start + in.at}))
+		s.waitUntil(in.at)
+		s.tell(in)
 	}
+}
+
+func (s *shop) waitUntil(at state.Time) {
+	s.t.Helper()
+	s.followOutput(s.Step(max(0, start+at-s.Now())))
+}
+
+func (s *shop) tell(in input) {
+	s.t.Helper()
+	s.followOutput(s.Tell(in.name, in.value, operatortest.Envelope{Time: start + in.at}))
 }
 
 func (s *shop) followOutput(effects *operatortest.Effects, err error) {
@@ -148,8 +162,11 @@ func (s *shop) followOutput(effects *operatortest.Effects, err error) {
 		case *event.DeliveryConfirmed:
 			s.standing[e.Location+e.Document] = []string{fmt.Sprintf("%s/%s=%d", e.Location, e.Document, e.Units)}
 		case *event.StockAlert:
+			if e.Kind == event.AlertTillsOffline {
+				s.outages++
+			}
 			if e.Gate != nil {
-				s.alerts++
+				s.alerts, s.evidence = s.alerts+1, e.Gate.Evidence
 				delete(s.standing, e.Location+e.Document)
 				s.standing[r.ID] = nameTags(e.Gate.Tags)
 				for _, n := range e.Gate.Differences {
@@ -170,6 +187,7 @@ func (s *shop) reviseAlert(name string, e *event.AlertRevised) {
 	if name == "alert.extended" {
 		list = append(list, tags...)
 	} else {
+		s.reason = e.Reason
 		list = slices.DeleteFunc(list, func(tag string) bool { return tags == nil || slices.Contains(tags, tag) })
 	}
 	if s.standing[e.Alert] = list; int64(len(list)) != e.Remaining {

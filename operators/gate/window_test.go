@@ -51,7 +51,7 @@ func TestBestsellerCostsNoMoreAtTheExit(t *testing.T) {
 		s := openShop(t, feature.Newest, 1)
 		s.sendInputs(placeOrder(0), shipOrder(minute))
 		for i := range state.Time(sales) {
-			s.sendInputs(sellUnits(3*minute+i*state.Millisecond, "S1", 1))
+			s.sendInputs(sellUnits(7*minute+i*state.Millisecond, "S1", 1))
 		}
 		rows = append(rows, s.measureRows(passExit(30*second, "A1")), s.measureRows(passExit(40*second, "A2")))
 		if got := s.listStanding(minute); got != "A2" || s.alerts != 1 {
@@ -114,12 +114,12 @@ func TestOneStepEndsManyShortSearches(t *testing.T) {
 		}
 		return n
 	}
-	s.sendInputs(sellUnits(3*minute-second, "S1", buyers))
+	s.sendInputs(sellUnits(7*minute-second, "S1", buyers))
 	for i := range state.Time(300) {
-		s.sendInputs(sellUnits(3*minute+i*state.Millisecond, "S1", 1))
+		s.sendInputs(sellUnits(7*minute+i*state.Millisecond, "S1", 1))
 	}
-	s.sendInputs(passExit(4*minute, "X1"), passExit(30*second, "A9000"))
-	s.passCrowd(4*minute, buyers)
+	s.sendInputs(passExit(8*minute, "X1"), passExit(30*second, "A9000"))
+	s.passCrowd(8*minute, buyers)
 	before := countSearches()
 	s.followOutput(s.Step(steps * state.Millisecond))
 	if after := countSearches(); before != buyers+1 || after != 0 {

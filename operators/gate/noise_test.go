@@ -1,0 +1,310 @@
+package gate_test
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/gate"
+	"anabranch.dev/operators/inventory"
+	"anabranch.dev/state"
+	"anabranch.dev/topology/retail/ordering"
+	"anabranch.dev/topology/retail/stores"
+)
+
+// In these tests customers buy A by barcode. Tags of B are on display, or are stolen.
+
+// openNoisyShop has the default policy.
+func openNoisyShop(t *testing.T) *shop {
+	s := openShop(t, feature.Newest, 2)
+	s.sendInputs(input{0, "policy.published", &event.PolicyPublished{Name: "stock", Stock: event.DefaultStockPolicy()}},
+		input{0, "stock.counted", &event.StockCounted{SKU: "A", Location: "S1", Quantity: 1_000}},
+		input{0, "stock.counted", &event.StockCounted{SKU: "B", Location: "S1", Quantity: 100}})
+	return s
+}
+
+func readAtExit(at state.Time, tag string, dBm, reads int64) input {
+	read := event.EpochRead{EPC: encodeTag(tag), Antenna: exit, Count: reads, RSSI: state.Decimal(dBm) * state.One}
+	return input{at, "tags.read", &event.TagsRead{Reader: "S1", Reads: []event.EpochRead{read}}}
+}
+
+func carryOut(at state.Time, tag string) input  { return readAtExit(at, tag, -52, 6) }
+func readStray(at state.Time, tag string) input { return readAtExit(at, tag, -75, 1) }
+
+// arrival is an input that reaches the cluster at another time than its own.
+type arrival struct {
+	at state.Time
+	input
+}
+
+func onTime(in input) arrival { return arrival{in.at, in} }
+
+func (s *shop) sendArrivals(arrivals ...arrival) {
+	s.t.Helper()
+	slices.SortStableFunc(arrivals, func(a, b arrival) int { return cmp.Compare(a.at, b.at) })
+	for _, a := range arrivals {
+		s.waitUntil(a.at)
+		s.tell(a.input)
+	}
+}
+
+// tills describe how a location's sales reach the cluster.
+type tills struct {
+	delay  func(customer int) state.Time
+	offset state.Time // of their clock
+}
+
+var promptTills = tills{delay: func(int) state.Time { return 0 }}
+
+// serveCustomers lets one customer pay every five minutes, and leave 40 seconds later.
+func (k tills) serveCustomers(from state.Time, customers int) (arrivals []arrival) {
+	for i := range customers {
+		at := from + state.Time(i)*5*minute
+		arrivals = append(arrivals, arrival{at + k.delay(i), sellUnits(at+k.offset, "S1", 1)},
+			onTime(carryOut(at+40*second, fmt.Sprint("A", int64(at/second)))))
+	}
+	return arrivals
+}
+
+func (s *shop) lookUpSensors() *gate.Sensors {
+	s.t.Helper()
+	answer, err := s.Query(stores.StageGate, "sensors", "S1", &operators.NoQuestion{})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return answer.(*gate.Sensors)
+}
+
+func (s *shop) lookUpPromised(sku string) int64 {
+	s.t.Helper()
+	answer, err := s.Query(ordering.StageInventory, "stock", sku, &inventory.StockQuestion{})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return answer.(*inventory.StockAnswer).Places[0].ATP
+}
+
+func (s *shop) expectStanding(when, want string) {
+	s.t.Helper()
+	if got := s.joinStanding(); got != want {
+		s.t.Fatalf("%s, alerts name %q; want %q", when, got, want)
+	}
+}
+
+// expectQuickAlert steals a tag, and expects an alert within a second.
+func (s *shop) expectQuickAlert(at state.Time, tag string) {
+	s.t.Helper()
+	s.sendInputs(carryOut(at, tag))
+	s.waitUntil(at + second)
+	if !slices.Contains(strings.Fields(s.joinStanding()), tag) || s.evidence.Waited != 0 {
+		s.t.Fatalf("a second after the theft of %s, alerts name %q, with %+v", tag, s.joinStanding(), s.evidence)
+	}
+}
+
+func TestAlertGivesItsEvidence(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendArrivals(promptTills.serveCustomers(hour, 20)...)
+	s.expectQuickAlert(4*hour, "B1")
+	want := event.ExitEvidence{Time: start + 4*hour, RSSI: -52 * state.One, Reads: 6,
+		Because: "The exit read the tag 6 times, at up to -52 dBm. No sale, shipment or transfer explains it."}
+	if *s.evidence != want || s.alerts != 1 {
+		t.Errorf("%d alerts, the last with %+v; want one with %+v", s.alerts, *s.evidence, want)
+	}
+}
+
+func TestExitLearnsToIgnoreStrayReads(t *testing.T) {
+	s := openNoisyShop(t)
+	runDay := func(from state.Time, firstTag int) {
+		arrivals := promptTills.serveCustomers(from, 40)
+		for i := range 20 {
+			arrivals = append(arrivals, onTime(readStray(from+state.Time(i)*9*minute+minute, fmt.Sprint("B", firstTag+i))))
+		}
+		s.sendArrivals(arrivals...)
+		s.waitUntil(from + 12*hour)
+	}
+	runDay(hour, 100)
+	before := s.alerts
+	runDay(day, 200)
+	if before == 0 || s.alerts != before {
+		t.Errorf("%d false alerts on the first day, and %d on the second; want some and none", before, s.alerts-before)
+	}
+	s.expectQuickAlert(2*day, "B1")
+	if e := s.lookUpSensors().Exits[0]; e.Paid != 80 || e.IgnoreBelow <= -75 || e.IgnoreBelow >= e.UsualSignal {
+		t.Errorf("exit = %+v; want 80 paid passages, and a threshold between them and the stray reads", e)
+	}
+}
+
+// Nothing shows that weak reads are stray ones, and a thief may have wrapped the goods.
+func TestCleanExitAlertsWeakReads(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendArrivals(append(promptTills.serveCustomers(hour, 40), onTime(readStray(6*hour, "B1")))...)
+	s.waitUntil(6*hour + second)
+	s.expectStanding("after a weak read", "B1")
+}
+
+func TestTagNearTheExit(t *testing.T) {
+	for _, dBm := range []int64{-70, 0} {
+		t.Run(fmt.Sprint(dBm, " dBm"), func(t *testing.T) {
+			s := openNoisyShop(t)
+			for i := range state.Time(12) {
+				s.sendInputs(readAtExit(hour+i*10*minute, "A1", dBm, 1))
+			}
+			s.expectStanding("after two hours on display", "")
+			if s.alerts != 1 || s.reason != event.WithdrawnSeenAgain {
+				t.Errorf("%d alerts, withdrawn as %q; want one, as seen again", s.alerts, s.reason)
+			}
+			learned := s.lookUpSensors()
+			if len(learned.NearExit) != 1 || learned.NearExit[0].Tag.SKU != "A" || learned.WithdrawnShare != state.One {
+				t.Errorf("sensors = %+v; want A1 near the exit, and all alerts withdrawn", learned)
+			}
+
+			s.sendInputs(sellUnits(3*hour, "S1", 1), readAtExit(3*hour+10*second, "A1", dBm, 1),
+				readAtExit(3*hour+minute, "A2", dBm, 8))
+			s.waitUntil(3*hour + 9*minute)
+			s.expectStanding("after the sale of another tag", "")
+
+			s.sendInputs(readAtExit(3*hour+10*minute, "A1", dBm, 8))
+			s.waitUntil(3*hour + 10*minute + second)
+			s.expectStanding("after its theft", "A1")
+		})
+	}
+}
+
+func TestStrayReadLeavesASaleToItsBuyer(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendInputs(sellUnits(hour, "S1", 1), readStray(hour+10*second, "A1"), carryOut(hour+minute, "A2"))
+	s.waitUntil(5 * hour)
+	s.expectStanding("after the buyer has left", "")
+	s.expectQuickAlert(6*hour, "A1") // it was not marked as sold
+}
+
+func TestAlertsWaitForLateTills(t *testing.T) {
+	late := tills{delay: func(customer int) state.Time { return state.Time(2+customer*7%9) * minute }}
+	s := openNoisyShop(t)
+	s.sendArrivals(late.serveCustomers(hour, 40)...)
+	s.waitUntil(day)
+	before := s.alerts
+
+	s.sendArrivals(append(late.serveCustomers(day, 12), onTime(carryOut(day+31*minute, "B1")))...)
+	s.waitUntil(day + 61*minute)
+	s.expectStanding("half an hour after the theft", "B1")
+	if s.alerts != before+1 || s.evidence.Waited < 10*minute || !strings.Contains(s.evidence.Because, "waited") {
+		t.Errorf("%d alerts, the last with %+v; want one that has waited", s.alerts-before, s.evidence)
+	}
+	if learned := s.lookUpSensors(); learned.TillDelay < 5*minute || learned.TillDelay > 7*minute {
+		t.Errorf("delay of the tills = %d s; want about 6 minutes", learned.TillDelay/second)
+	}
+
+	s.sendArrivals(promptTills.serveCustomers(2*day, 60)...)
+	s.expectQuickAlert(2*day+6*hour, "B2")
+}
+
+func TestWrongTillClock(t *testing.T) {
+	for _, offset := range []state.Time{4 * minute, minute, -3 * minute, -hour} {
+		t.Run(fmt.Sprint(int64(offset/minute), " minutes"), func(t *testing.T) {
+			s := openNoisyShop(t)
+			s.sendArrivals(tills{delay: promptTills.delay, offset: offset}.serveCustomers(2*hour, 60)...)
+			s.expectQuickAlert(8*hour, "B1")
+			learned := s.lookUpSensors()
+			if s.alerts != 1 || learned.ClockOffset < offset-minute/2 || learned.ClockOffset > offset+minute/2 {
+				t.Errorf("%d alerts, and an offset of %d s; want one alert", s.alerts, learned.ClockOffset/second)
+			}
+		})
+	}
+}
+
+func TestQuietStoreGetsItsAlerts(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendArrivals(promptTills.serveCustomers(hour, 20)...)
+	for i := range state.Time(8) { // a theft every few hours, and not one sale
+		s.expectQuickAlert(day+i*3*hour, fmt.Sprint("B", int64(i)))
+	}
+	if s.outages != 0 {
+		t.Errorf("%d alerts of offline tills; want none", s.outages)
+	}
+}
+
+func TestAlertsWaitForOfflineTills(t *testing.T) {
+	const back = day + 3*hour
+	offline := tills{delay: func(customer int) state.Time { return back - day - state.Time(customer)*5*minute }}
+	s := openNoisyShop(t)
+	s.sendArrivals(promptTills.serveCustomers(hour, 20)...)
+
+	arrivals := append(offline.serveCustomers(day, 30), onTime(carryOut(day+hour, "B1")))
+	stored := slices.DeleteFunc(slices.Clone(arrivals), func(a arrival) bool { return a.at < back })
+	s.sendArrivals(slices.DeleteFunc(arrivals, func(a arrival) bool { return a.at >= back })...)
+	s.waitUntil(back - second)
+	if since := s.lookUpSensors().OfflineSince; s.outages != 1 || s.alerts > 2 || since != start+day+40*second {
+		t.Errorf("%d alerts of tills that are offline since %v, and %d of thefts; want 1, and at most 2",
+			s.outages, since, s.alerts)
+	}
+
+	s.sendArrivals(stored...)
+	s.waitUntil(back + 20*minute)
+	s.expectStanding("after the outage", "B1")
+	if !s.evidence.WereTillsOffline || s.lookUpSensors().OfflineSince != 0 {
+		t.Errorf("evidence = %+v, sensors = %+v; want an outage that is over", s.evidence, s.lookUpSensors())
+	}
+	s.sendArrivals(promptTills.serveCustomers(back+hour, 10)...)
+	s.expectQuickAlert(back+3*hour, "B2")
+}
+
+func TestBuyerWhoLingers(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendInputs(sellUnits(hour, "S1", 1), carryOut(hour+45*minute, "A1"), carryOut(4*hour, "A2"))
+	s.waitUntil(2 * day)
+	s.expectStanding("after one sale and two departures", "A2")
+}
+
+func countTags(at state.Time, tags ...string) []input {
+	session := at.String()
+	reads := readTags(at+minute, "handheld", 1, tags...)
+	reads.value.(*event.TagsRead).Session = session
+	return []input{{at, "count.started", &event.CountStarted{Session: session, Location: "S1"}}, reads,
+		{at + 2*minute, "count.ended", &event.CountEnded{Session: session}}}
+}
+
+func TestReturnedTagThatTheDoorMissed(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendInputs(sellUnits(hour, "S1", 1), carryOut(hour+minute, "A1"), returnUnit(7*day, ""))
+	s.sendInputs(countTags(8*day, "A1")...)
+	s.expectQuickAlert(9*day, "A1")
+}
+
+// Without a return, a sold tag in the store is its buyer's.
+func TestSoldTagInACountStaysSold(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendInputs(sellUnits(hour, "S1", 1), carryOut(hour+minute, "A1"))
+	s.sendInputs(append(countTags(8*day, "A1"), carryOut(8*day+hour, "A1"))...)
+	s.waitUntil(9 * day)
+	s.expectStanding("after its buyer has left again", "")
+}
+
+func TestStolenGoodsAreNotPromisedUntilSeenAgain(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendInputs(input{minute, "stock.counted", &event.StockCounted{SKU: "B", Location: "S1", Quantity: 3}})
+	expectPromised := func(when string, at state.Time, want int64) {
+		t.Helper()
+		s.waitUntil(at)
+		if got := s.lookUpPromised("B"); got != want {
+			t.Errorf("%s, %d units are promised; want %d", when, got, want)
+		}
+	}
+	s.sendInputs(carryOut(hour, "B1"), carryOut(2*hour, "B2"))
+	expectPromised("after two thefts", 2*hour+second, 1)
+
+	sale := sellUnits(2*hour-minute, "S1", 1, "B2")
+	sale.value.(*event.SaleCompleted).Lines[0].SKU = "B"
+	s.sendArrivals(arrival{3 * hour, sale})
+	expectPromised("when one of them was a sale", 3*hour+second, 1)
+	s.expectStanding("after that sale", "B1")
+
+	s.sendInputs(countTags(day, "B1", "B3")...)
+	expectPromised("when a count has read the other", day+hour, 2)
+	s.expectStanding("after that count", "")
+}
