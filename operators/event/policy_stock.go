@@ -39,7 +39,7 @@ func DefaultStockPolicy() *StockPolicy {
 		Presence: PresencePolicy{SoldHours: 72},
 		Shelves: ShelvesPolicy{MissingAfter: 5 * state.Minute, SurplusAfter: state.Minute, MisplacedAfter: 5 * state.Minute,
 			Book: BookNever, Tagged: TaggedCategory, CountGrace: 30 * state.Second, CountTimeout: 12 * state.Hour},
-		Gates: GatesPolicy{SaleWindow: 2 * state.Hour, IncidentGap: 5 * state.Second,
+		Gates: GatesPolicy{SaleWindow: 30 * state.Minute, IncidentGap: 5 * state.Second,
 			DockQuiet: state.Minute, DockWait: state.Hour, DockWindow: 12 * state.Hour},
 		EPCIS: EPCISPolicy{}, // books nothing, because an ERP usually reports the same movements
 		Proposals: ProposalsPolicy{Enabled: true, MinPause: state.Hour, MaxPause: 7 * state.Day, PaceWindow: 28 * state.Day,
@@ -113,7 +113,8 @@ const (
 
 // GatesPolicy says how tags at tills, exits and dock doors are judged.
 type GatesPolicy struct {
-	// How long after a sale without EPCs a tag of the sold SKU may exit without an alert; 1 second to 1 day.
+	// How long after a sale without EPCs a tag of the sold SKU may exit without an alert; 1 second to 1 day. At a
+	// location whose customers linger after paying, the window is up to four times as long, but at most 90 minutes longer.
 	SaleWindow state.Time `v:"sale_window_us"`
 	// The maximum gap between unsold tags at an exit that are grouped into one alert; 1 second to 1 hour.
 	IncidentGap state.Time `v:"incident_gap_us"`

@@ -45,6 +45,9 @@ const (
 	nearbySpan      = 5 * state.Minute
 	nearbyReportGap = state.Hour
 
+	// maxNeighbours is the number of further exits that can have a tag in range.
+	maxNeighbours = 3
+
 	levelScale     = 16
 	averagedBursts = 8
 	// A burst is unusual if it exceeds the mean by bandWidth plus so many mean deviations.
@@ -54,7 +57,7 @@ const (
 	returnWalk = 15 * state.Minute
 )
 
-// addRead extends the latest burst or begins one. A sale or a return since changedAt has moved the tag.
+// addRead extends the latest burst or begins one. A sale or a return at changedAt has moved the tag.
 func (b *Bursts) addRead(e *event.TagPassed, changedAt state.Time) {
 	isKnown := b.Location == e.Location && b.Zone == e.Zone && e.Time-b.Began <= passagesKept
 	switch {
@@ -75,14 +78,39 @@ func (b *Bursts) addRead(e *event.TagPassed, changedAt state.Time) {
 
 // isStray reports whether the latest burst is an ordinary one of a tag that sits near the exit.
 func (b *Bursts) isStray() bool {
-	usual := b.Mean + bandWidth*levelScale + unusualDeviations*b.Deviation
-	return b.Earlier >= nearbyBursts && b.Began-b.Since >= nearbySpan && b.Latest.Level()*levelScale <= usual
+	return b.Earlier >= nearbyBursts && b.Began-b.Since >= nearbySpan && b.Latest.Level() <= b.findUsualLevel()
+}
+
+// findUsualLevel returns the level of the strongest ordinary burst.
+func (b *Bursts) findUsualLevel() int64 {
+	return (b.Mean+unusualDeviations*b.Deviation)/levelScale + bandWidth
+}
+
+// selectExit makes Bursts those of the exit that has read the tag. Neighbouring exits read the same display in turn.
+func (s *Stays) selectExit(e *event.TagPassed) {
+	if s.Bursts.Location != e.Location {
+		s.Neighbours = nil
+		return
+	}
+	if s.Bursts.Zone == e.Zone {
+		return
+	}
+	others := append(make([]Bursts, 0, maxNeighbours), s.Bursts)
+	for _, b := range s.Neighbours {
+		if b.Zone == e.Zone {
+			s.Bursts = b
+		} else if len(others) < maxNeighbours {
+			others = append(others, b)
+		}
+	}
+	s.Neighbours = others
 }
 
 // recordExitRead begins a passage, strengthens one, or finds that the tag has not left.
 func (o *Checkout) recordExitRead(c operators.Context, e *event.TagPassed, p Passage) {
 	row := o.copyStays(c)
 	m, _ := o.marks.Get(c, "")
+	row.selectExit(e)
 	b := &row.Bursts
 	b.addRead(e, max(m.Sold, m.Till, m.Returned))
 	p.Signal, p.Earlier = b.Latest, b.Earlier
@@ -90,7 +118,7 @@ func (o *Checkout) recordExitRead(c operators.Context, e *event.TagPassed, p Pas
 	i := slices.IndexFunc(row.List, func(s Stay) bool { return !s.Passage.IsFound && s.includesRead(e) })
 	switch {
 	case b.isStray():
-		o.retractPassages(c, row.List, e.Location, e.Time-nearbySpan)
+		o.retractStrays(c, row.List, b)
 		o.reportNearby(c, b, p.Tag, m)
 	case i < 0:
 		row.List = o.beginStay(c, row.List, e, p, m)
@@ -111,6 +139,12 @@ func (s *Stay) isOvertakenBy(p *Passage, m Marks) bool {
 	return isStronger && p.Time-s.Passage.Time > departureSpan && !isSettled && s.Passage.Signal.Reads > 0
 }
 
+// isRecoveredBy reports whether a tag that left unpaid has been sold much later, so it was in a store again.
+func (s *Stay) isRecoveredBy(m, before Marks) bool {
+	isUnpaid := s.Passage.Signal.Reads > 0 && !s.Passage.Cleared && !s.Ended && before.lastSale() < s.Passage.Time
+	return isUnpaid && m.lastSale() > s.Until+paymentGrace
+}
+
 // extendStay sends the passage again if its signal has reached another band.
 func (o *Checkout) extendStay(c operators.Context, s *Stay, p *Passage) {
 	s.Until = max(s.Until, p.Time)
@@ -126,6 +160,16 @@ func (o *Checkout) reportNearby(c operators.Context, b *Bursts, tag event.Tag, m
 	}
 	b.Reported = b.Began
 	o.Nearby.Emit(c, b.Location, &NearbyTag{Tag: tag, Zone: b.Zone, Since: b.Since, Last: b.Began, Sightings: b.Earlier + 1})
+}
+
+// retractStrays retracts the passages of a tag that has sat near an exit since them.
+func (o *Checkout) retractStrays(c operators.Context, stays []Stay, b *Bursts) {
+	for i := range stays {
+		if s := &stays[i]; s.Location == b.Location && s.Passage.Time <= b.Began-nearbySpan && !s.Passage.IsFound {
+			s.Passage.IsStray = s.Passage.Time >= b.Since && s.Passage.Signal.Level() <= b.findUsualLevel()
+			o.retractPassage(c, s)
+		}
+	}
 }
 
 // retractPassages tells the gates that the tag had not left when their exits read it up to a time.

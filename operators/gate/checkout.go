@@ -44,6 +44,7 @@ type Passage struct {
 	Earlier int64        `v:"earlier" since:"feature.ExitEvidence" rare:"true"` // the tag's bursts before it
 	Sold    state.Time   `v:"sold" since:"feature.ExitEvidence" rare:"true"`    // time of the sale that names the tag
 	IsFound bool         `v:"found" since:"feature.ExitEvidence" rare:"true"`   // the tag was seen in the store again
+	IsStray bool         `v:"stray" since:"feature.ExitEvidence" rare:"true"`   // it was found sitting near the exit
 	IsFaint bool         `v:"faint" since:"feature.ExitEvidence" rare:"true"`   // set by the gates; see [Door]
 }
 
@@ -65,7 +66,9 @@ type Marks struct {
 // Stays are a tag's latest passages, in order of arrival.
 type Stays struct {
 	List   []Stay `v:"list"`
-	Bursts Bursts `v:"bursts" since:"feature.ExitEvidence"`
+	Bursts Bursts `v:"bursts" since:"feature.ExitEvidence"` // at the exit that has read the tag last
+
+	Neighbours []Bursts `v:"neighbours" since:"feature.ExitEvidence" rare:"true"` // at the location's other exits
 }
 
 // Stay is a passage and how long it lasted.
@@ -211,6 +214,8 @@ func (o *Checkout) updateMarks(c operators.Context, at state.Time, change func(m
 			}
 			s.Passage.setCleared(m, cleared)
 			o.Judged.Emit(c, s.Location, new(s.Passage))
+		} else if s.isRecoveredBy(m, before) {
+			o.retractPassage(c, s)
 		}
 	}
 	if len(row.List) > 0 {

@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 // Door is what one exit has learned about its signals. Paying customers show how a departure is read. If a door has many
@@ -21,6 +22,8 @@ type Band struct {
 	Paid   int64 `v:"paid"`
 	Unpaid int64 `v:"unpaid"`
 	Found  int64 `v:"found"` // the tag was seen in the store again
+
+	LastUnpaid state.Time `v:"last_unpaid"`
 }
 
 // Outcomes of a passage in its band. The zero value is a passage that is not counted.
@@ -47,8 +50,8 @@ const (
 	// With fewer than wellKnownPaid customers, a door ignores only what is unsureBands weaker than they were.
 	wellKnownPaid = 16
 	unsureBands   = 4
-	// dwarfingLevel is how many dB stronger a passage must be to take a sale from a single read at such a door.
-	dwarfingLevel = 18
+	// muchWeakerBy is how many dB stronger a passage must be to take a sale from a single read at such a door.
+	muchWeakerBy = 18
 )
 
 func bandOf(s event.Signal) int64 { return s.Level() / bandWidth }
@@ -103,13 +106,17 @@ func (d *Door) weighPaid(paid int64) int64 {
 	return max(paidWeight, 3*weightScale*strongOthers/strongPaid)
 }
 
-// addPassages changes the count of an outcome. The bands must be the caller's own copy.
-func (d *Door) addPassages(band, outcome, passages int64) {
-	i, known := slices.BinarySearchFunc(d.Bands, band, func(b Band, index int64) int { return cmp.Compare(b.Index, index) })
+// openBand returns a band, which it adds if it is new. The bands must be the caller's own copy.
+func (d *Door) openBand(index int64) *Band {
+	i, known := slices.BinarySearchFunc(d.Bands, index, func(b Band, index int64) int { return cmp.Compare(b.Index, index) })
 	if !known {
-		d.Bands = slices.Insert(d.Bands, i, Band{Index: band})
+		d.Bands = slices.Insert(d.Bands, i, Band{Index: index})
 	}
-	switch b := &d.Bands[i]; outcome {
+	return &d.Bands[i]
+}
+
+func (b *Band) addPassages(outcome, passages int64) {
+	switch outcome {
 	case outcomePaid:
 		b.Paid = max(0, b.Paid+passages)
 	case outcomeUnpaid:
@@ -141,9 +148,9 @@ func (o *Operator) isFaint(c operators.Context, p *Passage) bool {
 	return d != nil && p.Signal.Reads > 0 && bandOf(p.Signal) < d.findThreshold()
 }
 
-// isDwarfed reports whether a passage is a stray read in comparison with another, at a door that has yet to learn.
-func (o *Operator) isDwarfed(c operators.Context, p, other *Passage) bool {
-	if p.Signal.Reads != 1 || p.Signal.Level()+dwarfingLevel > other.Signal.Level() {
+// isMuchWeaker reports whether a passage is a stray read in comparison with another, at a door that has yet to learn.
+func (o *Operator) isMuchWeaker(c operators.Context, p, other *Passage) bool {
+	if p.Signal.Reads != 1 || p.Signal.Level()+muchWeakerBy > other.Signal.Level() {
 		return false
 	}
 	d := o.doors.Stored(c, p.Zone)
@@ -164,9 +171,16 @@ func (o *Operator) countAtDoor(c operators.Context, v *Verdict) {
 	d, _ := o.doors.Get(c, v.Passage.Zone)
 	d.Zone, d.Bands = v.Passage.Zone, slices.Clone(d.Bands)
 	if v.Outcome != 0 {
-		d.addPassages(v.Band, v.Outcome, -1)
+		d.openBand(v.Band).addPassages(v.Outcome, -1)
 	}
-	d.addPassages(band, outcome, 1)
+	b := d.openBand(band)
+	if outcome == outcomeUnpaid {
+		if timeBetween(v.Passage.Time, b.LastUnpaid) <= burstSpan { // the tags of one bag are one piece of evidence
+			outcome = 0
+		}
+		b.LastUnpaid = max(b.LastUnpaid, v.Passage.Time)
+	}
+	b.addPassages(outcome, 1)
 	d.forgetOldPassages()
 	o.doors.Set(c, d.Zone, d)
 	v.Band, v.Outcome = band, outcome

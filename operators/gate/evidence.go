@@ -17,8 +17,7 @@ const faintWalk = 10 * state.Minute
 func (o *Operator) judgeExit(c operators.Context, e *Passage) {
 	v, known := o.passages.Get(c, e.rowKey())
 	p, before := *e, v.Passage
-	// A tag that has clearly left with its buyer was sold, even if it is back.
-	p.IsFound = e.IsFound && (v.Cover == "" || before.IsFaint)
+	p.IsFound = e.IsFound && (v.Cover == "" || e.IsStray || o.hasWrongCover(c, &v))
 	p.IsFaint = before.IsFaint
 	if !known || before.IsFaint && p.Signal != before.Signal {
 		p.IsFaint = o.isFaint(c, &p)
@@ -26,7 +25,7 @@ func (o *Operator) judgeExit(c operators.Context, e *Passage) {
 	if known && p == before || !known && p.IsFound {
 		return
 	}
-	if !known {
+	if !known || before.IsFaint && !p.IsFaint {
 		v.Arrived = c.LogTime()
 	}
 	v.Passage = p
@@ -52,6 +51,24 @@ func (o *Operator) judgeExit(c operators.Context, e *Passage) {
 	}
 }
 
+// hasWrongCover reports whether a covered tag that is in the store again had only been read by accident. Otherwise its
+// buyer has come back with it, and it stays sold. An accident leaves the real buyer as a suspect with a stronger signal.
+func (o *Operator) hasWrongCover(c operators.Context, v *Verdict) bool {
+	p := &v.Passage
+	if p.IsFaint {
+		return true
+	}
+	m := o.sales.Stored(c, v.Cover)
+	if open := o.openReturns.Stored(c, p.Tag.SKU); m == nil || v.Returned || open != nil && open.Last > p.Time {
+		return false
+	}
+	w := window{sku: p.Tag.SKU, from: m.Time, until: m.Time + o.readPolicy(c).SaleWindow}
+	buyers, _ := o.listVerdicts(c, w, stepRows, func(other *Verdict) bool {
+		return other.Incident != "" && other.Passage.Signal.Level() >= p.Signal.Level()+2*bandWidth
+	})
+	return len(buyers) > 0
+}
+
 // learnFromCover takes the sale that covers a passage which was faint when it took that sale.
 func (o *Operator) learnFromCover(c operators.Context, v *Verdict) {
 	if v.Kind != event.BookedSale || v.IsTimed {
@@ -62,16 +79,9 @@ func (o *Operator) learnFromCover(c operators.Context, v *Verdict) {
 	}
 }
 
-// addEvidence notes a suspect passage in its incident.
-func (in *Incident) addEvidence(p *Passage) {
-	if p.Signal.Level() > in.Signal.Level() {
-		in.Signal, in.Earlier = p.Signal, p.Earlier
-	}
-}
-
 // describeEvidence explains an alert that is raised now.
-func (in *Incident) describeEvidence(now state.Time) *event.ExitEvidence {
-	e := &event.ExitEvidence{Time: in.From, RSSI: in.Signal.RSSI, Reads: in.Signal.Reads, EarlierSightings: in.Earlier,
+func (in *Incident) describeEvidence(s *Suspect, now state.Time) *event.ExitEvidence {
+	e := &event.ExitEvidence{Time: in.From, RSSI: s.Signal.RSSI, Reads: s.Signal.Reads, EarlierSightings: s.Earlier,
 		WereTillsOffline: in.WasOffline}
 	e.Because = "The exit read the tag " + formatTimes(e.Reads)
 	if e.RSSI != 0 {

@@ -70,7 +70,7 @@ func (o *Operator) saveVerdict(c operators.Context, v *Verdict) {
 		v.Incident = o.joinIncident(c, v)
 		o.setSuspect(c, v, true)
 	case suspect && v.Arrived != 0:
-		o.strengthenIncident(c, v)
+		o.strengthenSuspect(c, v)
 	case !suspect && v.Incident != "":
 		o.setSuspect(c, v, false)
 		v.Incident = ""
@@ -164,10 +164,10 @@ func (o *Operator) undoSales(c operators.Context, ret *Movement) {
 			o.saveMovement(c, &m)
 		}
 	}
-	if unread > 0 && c.Level() >= feature.ExitEvidence { // what follows is a guess, which a later read may improve
+	isWeighed := c.Level() >= feature.ExitEvidence
+	if isWeighed && units > 0 {
 		left := o.clearCarriedIn(c, ret, units)
 		unread, units = unread-(units-left), left
-		o.addOpenReturns(c, ret, unread)
 	}
 	switch {
 	case hasMore && units > 0:
@@ -176,6 +176,10 @@ func (o *Operator) undoSales(c operators.Context, ret *Movement) {
 		for _, v := range others {
 			o.markReturned(c, v, ret.Time)
 		}
+		unread -= int64(len(others))
+	}
+	if isWeighed {
+		o.addOpenReturns(c, ret, unread)
 	}
 }
 

@@ -26,7 +26,7 @@ func TestSales(t *testing.T) {
 		{"named in part", "B1", 1, true, []input{sellUnits(0, "S1", 2, "A1"), passExit(minute, "A1", "A2", "B1")}},
 		{"till alone", "", 0, true, []input{passTill(0, "A1"), passExit(minute, "A1")}},
 		{"till takes its sale", "A2", 1, true, []input{passTill(0, "A1"), sellUnits(second, "S1", 1), passExit(10*second, "A2"), passExit(20*second, "A1")}},
-		{"too early, too late, elsewhere", "A1", 1, true, []input{sellUnits(0, "S1", 1), sellUnits(hour, "S2", 1), passExit(hour, "A1"), sellUnits(70*minute, "S1", 1)}},
+		{"too early, too late, elsewhere", "A1", 1, true, []input{sellUnits(0, "S1", 1), sellUnits(3*hour, "S2", 1), passExit(3*hour, "A1"), sellUnits(190*minute, "S1", 1)}},
 		{"came back to pay", "", 1, true, []input{passExit(0, "A1"), sellUnits(10*minute, "S1", 1, "A1")}},
 		{"worn next week", "", 0, false, []input{sellUnits(0, "S1", 1), passExit(minute, "A1"), passExit(7*day, "A1"), readTags(8*day, "S2", exit, "A1")}},
 		{"sold where no gates are", "", 0, true, []input{sellUnits(0, "S3", 1, "A1"), passExit(day, "A1")}},

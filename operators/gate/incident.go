@@ -21,12 +21,10 @@ type Incident struct {
 	IsIndexed bool  `v:"indexed" since:"feature.SteppedScans"`
 	Reported  int64 `v:"reported" since:"feature.SteppedScans"` // the tags that its alert names as unsold
 
-	Signal     event.Signal `v:"signal" since:"feature.ExitEvidence"`              // of its strongest passage
-	Arrived    state.Time   `v:"arrived" since:"feature.ExitEvidence" rare:"true"` // log time of its first passage
-	Unsold     int64        `v:"unsold" since:"feature.ExitEvidence" rare:"true"`  // its suspects, if Arrived is set
-	Earlier    int64        `v:"earlier" since:"feature.ExitEvidence" rare:"true"` // see [Passage]
-	WasHeld    bool         `v:"held" since:"feature.ExitEvidence" rare:"true"`    // its alert has waited for sales
-	WasOffline bool         `v:"offline" since:"feature.ExitEvidence" rare:"true"` // of tills that were offline
+	Arrived    state.Time `v:"arrived" since:"feature.ExitEvidence" rare:"true"` // log time of its first passage
+	Unsold     int64      `v:"unsold" since:"feature.ExitEvidence" rare:"true"`  // its suspects, if Arrived is set
+	WasHeld    bool       `v:"held" since:"feature.ExitEvidence" rare:"true"`    // its alert has waited for sales
+	WasOffline bool       `v:"offline" since:"feature.ExitEvidence" rare:"true"` // of tills that were offline
 }
 
 // Suspect is a tag of an incident.
@@ -35,7 +33,9 @@ type Suspect struct {
 	Unsold   bool      `v:"unsold"`
 	Reported bool      `v:"reported"` // as unsold
 
-	IsFound bool `v:"found" since:"feature.ExitEvidence" rare:"true"` // why it is no longer unsold
+	Signal  event.Signal `v:"signal" since:"feature.ExitEvidence"`              // of its passage, until it is reported
+	Earlier int64        `v:"earlier" since:"feature.ExitEvidence" rare:"true"` // likewise
+	IsFound bool         `v:"found" since:"feature.ExitEvidence" rare:"true"`   // why it is no longer unsold
 }
 
 const (
@@ -70,16 +70,16 @@ func (o *Operator) joinIncident(c operators.Context, v *Verdict) string {
 		in.Arrived = v.Arrived
 		o.noteUnpaid(c, v.Arrived)
 	}
-	in.addEvidence(p)
 	o.incidents.Set(c, row, in)
 	return row
 }
 
-// strengthenIncident notes the signal of a suspect that was read again.
-func (o *Operator) strengthenIncident(c operators.Context, v *Verdict) {
-	if in, known := o.incidents.Get(c, v.Incident); known && in.Alert == "" {
-		in.addEvidence(&v.Passage)
-		o.incidents.Set(c, v.Incident, in)
+// strengthenSuspect notes the signal of a suspect that was read again.
+func (o *Operator) strengthenSuspect(c operators.Context, v *Verdict) {
+	row := v.Incident + v.Passage.Tag.EPC
+	if s, known := o.suspects.Get(c, row); known && !s.Reported {
+		s.Signal = v.Passage.Signal
+		o.suspects.Set(c, row, s)
 	}
 }
 
@@ -88,6 +88,7 @@ func (o *Operator) setSuspect(c operators.Context, v *Verdict, unsold bool) {
 	s, _ := o.suspects.Get(c, row)
 	wasUnsold := s.Unsold
 	s.Tag, s.Unsold, s.IsFound = v.Passage.Tag, unsold, v.Passage.IsFound
+	s.Signal, s.Earlier = v.Passage.Signal, v.Passage.Earlier
 	o.suspects.Set(c, row, s)
 	in, known := o.incidents.Get(c, incident)
 	if in.IsIndexed {
@@ -97,7 +98,9 @@ func (o *Operator) setSuspect(c operators.Context, v *Verdict, unsold bool) {
 	if in.Arrived != 0 && unsold && !wasUnsold {
 		in.Unsold++
 	} else if in.Arrived != 0 && !unsold && wasUnsold {
-		in.Unsold--
+		if in.Unsold--; in.Unsold == 0 {
+			o.noteExplained(c, in.Arrived)
+		}
 	}
 	if in.Pending = known; in != before {
 		o.incidents.Set(c, incident, in)
@@ -137,16 +140,16 @@ func (o *Operator) reportIncident(c operators.Context, row string) (operators.Pr
 	if o.holdAlert(c, row, &in) {
 		return operators.Done(), nil
 	}
-	var added, cleared, found []event.Tag
+	var changed changedSuspects
 	var unsold int64
-	hasMore := false
 	if in.IsIndexed {
-		added, cleared, found, hasMore = o.takeChanges(c, row)
-		in.Reported += int64(len(added) - len(cleared) - len(found))
+		changed = o.takeChanges(c, row)
+		in.Reported += int64(len(changed.added) - len(changed.cleared) - len(changed.found))
 		unsold = in.Reported
 	} else {
-		added, cleared, unsold = o.collectChanges(c, row)
+		changed.added, changed.cleared, unsold = o.collectChanges(c, row)
 	}
+	added, cleared, found := changed.added, changed.cleared, changed.found
 	revise := func(out operators.Out[event.AlertRevised], tags []event.Tag, remaining int64, reason string) {
 		if c.Level() < feature.ExitEvidence {
 			reason = ""
@@ -169,7 +172,7 @@ func (o *Operator) reportIncident(c operators.Context, row string) (operators.Pr
 			}
 		}
 		if in.Arrived != 0 {
-			a.Gate.Evidence = in.describeEvidence(c.LogTime())
+			a.Gate.Evidence = in.describeEvidence(&changed.strongest, c.LogTime())
 		}
 		in.Alert = o.emitAlert(c, a)
 	}
@@ -180,9 +183,9 @@ func (o *Operator) reportIncident(c operators.Context, row string) (operators.Pr
 	if unsold == 0 {
 		in.Alert = ""
 	}
-	in.Pending = hasMore
+	in.Pending = changed.hasMore
 	o.incidents.Set(c, row, in)
-	return operators.MoreIf(hasMore, row), nil
+	return operators.MoreIf(changed.hasMore, row), nil
 }
 
 // collectChanges returns an incident's changes, which then count as reported.
@@ -206,25 +209,37 @@ func (o *Operator) collectChanges(c operators.Context, incident string) (added, 
 	return added, cleared, unsold
 }
 
+// changedSuspects are the tags of an incident that a report must name.
+type changedSuspects struct {
+	added     []event.Tag
+	cleared   []event.Tag // a movement explains them
+	found     []event.Tag // they were seen again
+	strongest Suspect     // of those added
+	hasMore   bool
+}
+
 // takeChanges is collectChanges for an indexed incident. It takes only as many changes as a record can list.
-// It returns the tags that were seen again apart from the other cleared ones.
-func (o *Operator) takeChanges(c operators.Context, incident string) (added, cleared, found []event.Tag, hasMore bool) {
+func (o *Operator) takeChanges(c operators.Context, incident string) (changed changedSuspects) {
 	changes, next := o.changes.Page(c, incident, "", maxListed)
 	for _, change := range changes {
 		o.changes.Delete(c, change.Row)
 		switch s, _ := o.suspects.Get(c, change.Row); {
 		case s.Unsold && !s.Reported:
-			added = append(added, s.Tag)
+			changed.added = append(changed.added, s.Tag)
+			if s.Signal.Level() > changed.strongest.Signal.Level() {
+				changed.strongest = s
+			}
 			o.suspects.Set(c, change.Row, Suspect{Tag: s.Tag, Unsold: true, Reported: true})
 		case !s.Unsold && s.Reported && s.IsFound:
-			found = append(found, s.Tag)
+			changed.found = append(changed.found, s.Tag)
 			o.suspects.Delete(c, change.Row)
 		case !s.Unsold && s.Reported:
-			cleared = append(cleared, s.Tag)
+			changed.cleared = append(changed.cleared, s.Tag)
 			o.suspects.Delete(c, change.Row)
 		}
 	}
-	return added, cleared, found, next != ""
+	changed.hasMore = next != ""
+	return changed
 }
 
 func capList[T any](r operators.Reader, list []T) []T {

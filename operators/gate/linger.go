@@ -6,8 +6,8 @@ import (
 	"anabranch.dev/state"
 )
 
-// A sale whose goods have not left within usualStay belongs to a customer who is still in the store, or to one whom the
-// door has missed. In the first case it must cover a later tag. In the second it would only hide a theft. A location
+// A sale whose goods have not left within the sale window belongs to a customer who is still in the store, or to one whom
+// the door has missed. In the first case it must cover a later tag. In the second it would only hide a theft. A location
 // learns which case it has.
 
 // AlertTally counts the tags in a location's recent alerts, and its evidence about sales that stay unused.
@@ -19,6 +19,8 @@ type AlertTally struct {
 }
 
 const (
+	// Customers may linger for so many further sale windows, and at most so long.
+	lingerWindows, longestLinger = 3, 90 * state.Minute
 	// alertMemory is the number of tags at which the tally is halved.
 	alertMemory = 256
 	// unusedSales show that a door misses buyers.
@@ -29,6 +31,11 @@ const (
 	// probedSales bounds the search for an unused sale.
 	probedSales = 8
 )
+
+// findLingerSpan returns for how long after the sale window a sale may still cover a tag.
+func findLingerSpan(rules *event.GatesPolicy) state.Time {
+	return min(lingerWindows*rules.SaleWindow, longestLinger)
+}
 
 func (t *AlertTally) forgetOldTags() {
 	if t.Alerted+t.Late >= alertMemory {

@@ -100,13 +100,18 @@ func (o *Operator) listMovements(c operators.Context, sku string, from, until st
 // recordMovement marks the tags that a movement names, and keeps its other units for the gates.
 // A known movement takes the new quantity: that of an EPCIS event grows tag by tag, and may be reversed.
 func (o *Operator) recordMovement(c operators.Context, e *event.GoodsBooked) error {
-	m := newMovement(e, o.readPolicy(c))
+	rules := o.readPolicy(c)
+	m := newMovement(e, rules)
 	m.Quantity = max(0, m.Quantity-o.markTags(c, e))
 	if m.Kind == event.BookedShipment && c.Level() >= feature.SteppedScans {
 		m = o.poolShipment(c, m)
 	}
+	isWeighed := m.Kind == event.BookedSale && c.Level() >= feature.ExitEvidence
+	if isWeighed {
+		m.Until += findLingerSpan(rules)
+	}
 	before, known := o.tableOf(m.Kind).Get(c, m.rowKey())
-	if m.Kind == event.BookedSale && c.Level() >= feature.ExitEvidence {
+	if isWeighed {
 		if known {
 			m.Time, m.From, m.Arrived, m.Offset = before.Time, before.From, before.Arrived, before.Offset
 		} else {

@@ -19,11 +19,9 @@ import (
 
 // In these tests customers buy A by barcode. Tags of B are on display, or are stolen.
 
-// openNoisyShop has the default policy.
 func openNoisyShop(t *testing.T) *shop {
 	s := openShop(t, feature.Newest, 2)
-	s.sendInputs(input{0, "policy.published", &event.PolicyPublished{Name: "stock", Stock: event.DefaultStockPolicy()}},
-		input{0, "stock.counted", &event.StockCounted{SKU: "A", Location: "S1", Quantity: 1_000}},
+	s.sendInputs(input{0, "stock.counted", &event.StockCounted{SKU: "A", Location: "S1", Quantity: 1_000}},
 		input{0, "stock.counted", &event.StockCounted{SKU: "B", Location: "S1", Quantity: 100}})
 	return s
 }
@@ -307,4 +305,169 @@ func TestStolenGoodsAreNotPromisedUntilSeenAgain(t *testing.T) {
 	s.sendInputs(countTags(day, "B1", "B3")...)
 	expectPromised("when a count has read the other", day+hour, 2)
 	s.expectStanding("after that count", "")
+}
+
+// The door is known, and nothing has shown yet that its weak reads are stray ones.
+func TestNewDisplayGivesASaleBack(t *testing.T) {
+	for name, findTag := range map[string][]input{
+		"by further reads": {readStray(5*hour+10*minute, "A1"), readStray(5*hour+20*minute, "A1"), readStray(6*hour, "A1")},
+		"by a count":       countTags(6*hour, "A1"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := openNoisyShop(t)
+			s.sendArrivals(promptTills.serveCustomers(hour, 20)...)
+			s.sendInputs(sellUnits(5*hour, "S1", 1), readStray(5*hour+10*second, "A1"), carryOut(5*hour+minute, "A2"))
+			s.sendInputs(findTag...)
+			s.waitUntil(8 * hour)
+			s.expectStanding("when the tag is known to be in the store", "")
+			s.expectQuickAlert(9*hour, "A1")
+		})
+	}
+}
+
+func TestDisplayBetweenTwoExits(t *testing.T) {
+	const sideDoor = 4
+	s := openNoisyShop(t)
+	s.sendInputs(input{0, "reader", &event.Reader{Reader: "S1", Antenna: sideDoor, Location: "S1", Zone: "side", Role: event.RoleExit}})
+	for i := range state.Time(12) {
+		read := readStray(hour+i*10*minute, "B1")
+		if i%2 == 1 {
+			read.value.(*event.TagsRead).Reads[0].Antenna = sideDoor
+		}
+		s.sendInputs(read)
+	}
+	s.expectStanding("after two hours on display", "")
+	s.expectQuickAlert(3*hour, "B1")
+}
+
+func TestBagOfConcealedGoodsTeachesNothing(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendArrivals(promptTills.serveCustomers(hour, 80)...)
+	for i := range 10 {
+		s.sendInputs(readAtExit(9*hour, fmt.Sprint("B", i), -66, 2))
+	}
+	s.sendInputs(readAtExit(10*hour, "B10", -66, 2))
+	s.waitUntil(10*hour + second)
+	s.expectStanding("after two thefts", "B0 B1 B10 B2 B3 B4 B5 B6 B7 B8 B9")
+}
+
+// learnThreshold makes the exit ignore the signal of readStray.
+func (s *shop) learnThreshold() {
+	arrivals := promptTills.serveCustomers(hour, 40)
+	for i := range 20 {
+		arrivals = append(arrivals, onTime(readStray(hour+state.Time(i)*9*minute+minute, fmt.Sprint("B", 100+i))))
+	}
+	s.sendArrivals(arrivals...)
+	s.waitUntil(12 * hour)
+	s.alerts = 0
+}
+
+func TestOutageWhereDeparturesBeginFaintly(t *testing.T) {
+	s := openNoisyShop(t)
+	s.learnThreshold()
+	for i := range state.Time(20) {
+		tag := fmt.Sprint("A", int64(i))
+		s.sendInputs(readStray(day+i*5*minute, tag), carryOut(day+i*5*minute+10*second, tag))
+	}
+	if s.outages != 1 || s.alerts > 3 {
+		t.Errorf("%d alerts of offline tills, and %d of thefts; want 1, and at most 3", s.outages, s.alerts)
+	}
+}
+
+func TestStrongReadOvertakenByAWeakOne(t *testing.T) {
+	s := openNoisyShop(t)
+	s.learnThreshold()
+	s.sendArrivals(onTime(readStray(day+second, "B1")), arrival{day + 2*second, carryOut(day, "B1")})
+	s.waitUntil(day + 3*second)
+	if s.alerts != 1 {
+		t.Errorf("%d alerts; want one", s.alerts)
+	}
+}
+
+func TestParcelsBookedLaterAreNoOutage(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendArrivals(promptTills.serveCustomers(hour, 20)...)
+	for i := range state.Time(8) {
+		s.sendInputs(carryOut(10*hour+i*10*second, fmt.Sprint("A", int64(i))))
+	}
+	s.sendInputs(transferUnits(10*hour+3*minute, "S2", 8))
+	s.expectQuickAlert(10*hour+20*minute, "B1")
+	if s.expectStanding("after the transfer and a theft", "B1 S1/T=8"); s.outages != 0 {
+		t.Errorf("%d alerts of offline tills; want none", s.outages)
+	}
+}
+
+func TestOneOutageLeavesTillsPrompt(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendArrivals(promptTills.serveCustomers(hour, 40)...)
+	s.sendArrivals(tills{delay: func(i int) state.Time { return hour - state.Time(i)*5*minute }}.serveCustomers(day, 10)...)
+	s.sendArrivals(tills{delay: func(int) state.Time { return 41 * second }}.serveCustomers(day+3*hour, 3)...)
+	s.sendInputs(carryOut(day+4*hour, "B1"))
+	s.waitUntil(day + 4*hour + 5*second)
+	s.expectStanding("after sales that were a second late", "B1")
+}
+
+func TestTillsThatUploadOnceAnHour(t *testing.T) {
+	hourly := tills{delay: func(i int) state.Time { return hour - state.Time(i%12)*5*minute }}
+	s := openNoisyShop(t)
+	s.sendArrivals(promptTills.serveCustomers(hour, 40)...)
+	s.sendArrivals(hourly.serveCustomers(day, 96)...)
+	before := s.alerts
+	s.sendArrivals(append(hourly.serveCustomers(2*day, 96), onTime(carryOut(2*day+3*hour+7*minute, "B1")))...)
+	s.waitUntil(3 * day)
+	if s.expectStanding("after two such days", "B1"); s.alerts > before+3 {
+		t.Errorf("%d alerts on the second day; want at most 3", s.alerts-before)
+	}
+}
+
+func TestAttributedReturnAccusesNoOtherBuyer(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendInputs(sellUnits(hour, "S1", 1), carryOut(hour+minute, "A1"),
+		sellUnits(7*day, "S1", 1), carryOut(7*day+minute, "A2"), returnUnit(8*day, ""))
+	s.sendInputs(append(countTags(9*day, "A1", "A2"), carryOut(9*day+hour, "A1"))...)
+	s.waitUntil(10 * day)
+	s.expectStanding("after the first buyer's visit", "")
+}
+
+func TestRecoveredTagThatIsSold(t *testing.T) {
+	for name, sale := range map[string][]input{
+		"by its EPC": {sellUnits(6*hour, "S1", 1, "A1")},
+		"by barcode": {sellUnits(6*hour, "S1", 1), carryOut(6*hour+minute, "A1")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := openNoisyShop(t)
+			s.expectQuickAlert(hour, "A1")
+			s.sendInputs(sale...)
+			s.waitUntil(7 * hour)
+			if s.expectStanding("after the sale", ""); s.lookUpPromised("A") != 999 {
+				t.Errorf("%d units are promised; want 999", s.lookUpPromised("A"))
+			}
+		})
+	}
+}
+
+func TestShelfAntennaNearTheExit(t *testing.T) {
+	const window = 4
+	for lastRead, want := range map[state.Time]string{second: "B1", 5 * minute: ""} {
+		s := openNoisyShop(t)
+		s.sendInputs(input{0, "reader", &event.Reader{Reader: "S1", Antenna: window, Location: "S1", Zone: "window", Role: event.RoleShelf}})
+		s.sendInputs(carryOut(hour, "B1"))
+		for at := second; at <= 5*minute; at += second {
+			if at <= lastRead {
+				s.sendInputs(readTags(hour+at, "S1", window, "B1", "X1"))
+			} else {
+				s.sendInputs(readTags(hour+at, "S1", window, "X1"))
+			}
+		}
+		s.expectStanding(fmt.Sprintf("when a shelf has read the tag for %d s", lastRead/second), want)
+	}
+}
+
+func TestEvidenceIsThatOfATagInTheAlert(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendInputs(carryOut(hour, "A1"), readAtExit(hour, "B1", -60, 3), sellUnits(hour-minute, "S1", 1))
+	s.waitUntil(hour + second)
+	if s.expectStanding("after the sale", "B1"); s.evidence.Reads != 3 {
+		t.Errorf("evidence = %+v; want that of B1", s.evidence)
+	}
 }

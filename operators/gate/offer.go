@@ -154,7 +154,7 @@ func (o *Operator) coverWaiting(c operators.Context, m *Movement, waiting []Verd
 	operators.CountForgotten(c, "revised_passages", int(min(int64(len(waiting)), m.freeUnits())-maxRevised))
 	for i := range min(int64(len(waiting)), m.freeUnits(), maxRevised) {
 		if o.awaitsBuyer(c, &waiting[i], m) {
-			o.buyerTimer.Set(c, m.rowKey(), m.findBuyerDeadline())
+			o.buyerTimer.Set(c, m.rowKey(), o.findBuyerDeadline(c, m))
 		} else {
 			o.takeCover(c, &waiting[i], m)
 		}
@@ -172,7 +172,7 @@ func leftBeforeSale(c operators.Context, p *Passage, m *Movement) bool {
 // awaitsBuyer reports whether a sale must not withdraw a tag's alert yet, because its buyer may still
 // be in the store. A tag without an alert is covered at once, and alerts if it loses the sale.
 func (o *Operator) awaitsBuyer(c operators.Context, v *Verdict, m *Movement) bool {
-	if !leftBeforeSale(c, &v.Passage, m) || c.LogTime() >= m.findBuyerDeadline() {
+	if !leftBeforeSale(c, &v.Passage, m) || c.LogTime() >= o.findBuyerDeadline(c, m) {
 		return false
 	}
 	s, _ := o.suspects.Get(c, v.Incident+v.Passage.Tag.EPC)
@@ -180,11 +180,11 @@ func (o *Operator) awaitsBuyer(c operators.Context, v *Verdict, m *Movement) boo
 }
 
 // findBuyerDeadline returns until when a sale expects its buyer.
-func (m *Movement) findBuyerDeadline() state.Time {
+func (o *Operator) findBuyerDeadline(c operators.Context, m *Movement) state.Time {
 	if m.Arrived == 0 {
 		return m.Until
 	}
-	return min(m.Until, m.Time+usualStay)
+	return min(m.Until, m.Time+o.readPolicy(c).SaleWindow)
 }
 
 // closeSale offers what no buyer has carried out to the tags that left before the sale.

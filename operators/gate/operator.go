@@ -107,7 +107,7 @@ func (o *Operator) recordPassage(c operators.Context, p *Passage) error {
 }
 
 func (o *Operator) readPolicy(c operators.Context) *event.GatesPolicy {
-	return policy.Gates(c, o.Policies)
+	return &policy.Stock(c, o.Policies).Stock.Gates
 }
 
 // emitAlert sends an alert, registers it for responses and returns its decision id.

@@ -123,7 +123,7 @@ func openShop(t *testing.T, level uint64, groups int) *shop {
 		input{-hour, "stock.counted", &event.StockCounted{SKU: "A", Location: "S1", Quantity: 100}})
 	if level >= 5 {
 		rules := event.DefaultStockPolicy()
-		rules.EPCIS.Sources, rules.Gates.SaleWindow = []string{"wms"}, 30*minute
+		rules.EPCIS.Sources = []string{"wms"}
 		s.sendInputs(input{0, "policy.published", &event.PolicyPublished{Name: "stock", Stock: rules}})
 	}
 	return s

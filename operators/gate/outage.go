@@ -31,6 +31,8 @@ const (
 	suspectRun, offlineRun = 3, 6
 	// runGap ends a shorter run: customers come more often than that.
 	runGap = 45 * state.Minute
+	// shortestOutage lets staff record the parcels that they have carried out, before an outage is reported.
+	shortestOutage = 5 * state.Minute
 	// leastSales show that a location's tills usually report.
 	leastSales = 8
 
@@ -54,18 +56,49 @@ func (t *Tills) countOverdue(now state.Time) int64 {
 	return t.Outage.Unpaid
 }
 
+// areOffline needs a shorter run if sales are known to come later than an alert can wait, as with hourly uploads.
+func (t *Tills) areOffline(now state.Time) bool {
+	overdue := t.countOverdue(now)
+	return overdue >= offlineRun || overdue >= suspectRun && t.Delay.findWait() == maxWait
+}
+
 // noteUnpaid counts an incident. One whose tag has only lost its sale to another is no sign of an outage.
 func (o *Operator) noteUnpaid(c operators.Context, arrived state.Time) {
 	t := *o.readTills(c)
-	if arrived < c.LogTime() || t.Delay.Sales < leastSales {
+	if arrived+burstSpan < c.LogTime() || t.Delay.Sales < leastSales {
 		return
 	}
 	run := &t.Outage
-	if run.Unpaid == 0 || run.Unpaid < offlineRun && arrived-run.Latest[len(run.Latest)-1].Time > runGap {
+	if run.Unpaid == 0 || run.Unpaid < offlineRun && arrived-run.findLast() > runGap {
 		run.Unpaid, run.Since, run.Latest = 0, arrived, nil
 	}
 	run.Unpaid++
 	run.Latest = slices.Concat(run.Latest[max(0, len(run.Latest)+1-offlineRun):], []Arrival{{arrived}})
+	o.tills.Set(c, "", t)
+}
+
+func (o *Outage) findLast() state.Time {
+	if len(o.Latest) == 0 {
+		return o.Since
+	}
+	return o.Latest[len(o.Latest)-1].Time
+}
+
+// noteExplained takes an incident without suspects out of the run, such as a parcel that was booked after it had left.
+func (o *Operator) noteExplained(c operators.Context, arrived state.Time) {
+	t := *o.readTills(c)
+	run := &t.Outage
+	i := slices.Index(run.Latest, Arrival{arrived})
+	isEarlier := arrived >= run.Since && run.Unpaid > int64(len(run.Latest)) && (len(run.Latest) == 0 || arrived < run.Latest[0].Time)
+	switch {
+	case i >= 0:
+		run.Latest = slices.Concat(run.Latest[:i], run.Latest[i+1:])
+	case !isEarlier:
+		return
+	}
+	if run.Unpaid--; run.Unpaid == int64(len(run.Latest)) && run.Unpaid > 0 {
+		run.Since = run.Latest[0].Time
+	}
 	o.tills.Set(c, "", t)
 }
 
@@ -76,13 +109,13 @@ func (o *Operator) noteSale(c operators.Context, at state.Time) {
 		return
 	}
 	t, now := *o.readTills(c), c.LogTime()
-	if overdue := t.countOverdue(now); overdue >= suspectRun {
+	if t.countOverdue(now) >= suspectRun {
 		wait := catchUpQuiet
-		if overdue >= offlineRun {
+		if t.areOffline(now) {
 			wait = catchUpWait
 		}
 		if now > t.Outage.CaughtUp {
-			t.Delay.Late++ // all of the stored sales count as one late upload
+			t.Delay.addOutage(t.Outage.Ended != 0 && now-t.Outage.Ended < outageAlertGap)
 		}
 		t.Outage.Ended, t.Outage.CaughtUp = now, max(t.Outage.CaughtUp, now+wait)
 	}
@@ -105,12 +138,14 @@ func (o *Operator) findAlertTime(c operators.Context, in *Incident) state.Time {
 		return due
 	}
 	recheck := now + min(max((now-in.Arrived)/recheckShare, shortestRecheck), longestRecheck)
-	switch overdue := t.countOverdue(now); {
-	case overdue >= offlineRun:
-		in.WasOffline = true
-		o.alertOutage(c)
+	switch {
+	case t.areOffline(now):
+		if now-t.Outage.Since >= shortestOutage {
+			in.WasOffline = true
+			o.alertOutage(c)
+		}
 		return min(recheck, in.Arrived+maxOutageWait)
-	case overdue >= suspectRun:
+	case t.countOverdue(now) >= suspectRun:
 		return min(recheck, latest)
 	case in.Arrived < t.Outage.Ended:
 		return t.Outage.CaughtUp

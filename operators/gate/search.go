@@ -39,12 +39,9 @@ const (
 	passLater   = passEarlier + 1           // or else the last that left after this tag
 )
 
-// passOlder comes before passEarlier. It reads the sales that were made more than usualStay ago. If the first pass did,
-// each buyer would take the unit of a missed one and leave a newer unit over, which in the end a thief would take.
+// passOlder comes before passEarlier. It reads the sales whose sale window is over. If the first pass did, each
+// buyer would take the unit of a missed one and leave a newer unit over, which in the end a thief would take.
 const passOlder = passLater + 1
-
-// usualStay is how long after paying nearly all customers have left.
-const usualStay = 30 * state.Minute
 
 // seeker is the working state of one step of a search.
 type seeker struct {
@@ -114,7 +111,7 @@ func (s *seeker) coverPassage(v *Verdict) (holder *Verdict) {
 	case holder == nil:
 		o.saveVerdict(c, v)
 	default:
-		holder.Passage.IsFaint = holder.Passage.IsFaint || o.isDwarfed(c, &holder.Passage, p)
+		holder.Passage.IsFaint = holder.Passage.IsFaint || o.isMuchWeaker(c, &holder.Passage, p)
 		o.takeCover(c, v, o.releaseCover(c, holder))
 	}
 	return holder
@@ -182,7 +179,7 @@ func (s *seeker) findOldSale(p *Passage, recent state.Time) (free *Movement) {
 		}
 	}
 	// A slow clock makes prompt buyers seem late.
-	if free != nil && p.Time-free.Time > usualStay && !s.o.acceptLateTag(s.c) {
+	if free != nil && p.Time-free.Time > s.o.readPolicy(s.c).SaleWindow && !s.o.acceptLateTag(s.c) {
 		return nil
 	}
 	return free
@@ -194,7 +191,7 @@ func (s *seeker) findRecentEnd(p *Passage) state.Time {
 		return p.Time
 	}
 	slowness := max(0, -s.o.readTills(s.c).Clock.findOffset())
-	return p.Time + max(0, s.o.readPolicy(s.c).SaleWindow-usualStay-slowness)
+	return p.Time + max(0, findLingerSpan(s.o.readPolicy(s.c))-slowness)
 }
 
 // scanMovements makes a pass over the movements that end within a span, and returns a copy of the first with a free unit.
@@ -265,10 +262,10 @@ func (s *seeker) mayYield(h *Verdict, p *Passage) bool {
 		return false
 	}
 	m := s.o.sales.Stored(s.c, h.Cover)
-	if m == nil || !mayBeBoughtBy(m, p) || !s.o.canCover(s.c, m, p) || s.o.isDwarfed(s.c, p, &h.Passage) {
+	if m == nil || !mayBeBoughtBy(m, p) || !s.o.canCover(s.c, m, p) || s.o.isMuchWeaker(s.c, p, &h.Passage) {
 		return false
 	}
-	return h.Passage.IsFaint || s.o.isDwarfed(s.c, &h.Passage, p) || h.Passage.Time < m.Time || h.Passage.Time > p.Time
+	return h.Passage.IsFaint || s.o.isMuchWeaker(s.c, &h.Passage, p) || h.Passage.Time < m.Time || h.Passage.Time > p.Time
 }
 
 // findHolderForTill serves a till's read that arrives after a tag at an exit has taken its sale.

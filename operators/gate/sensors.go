@@ -66,7 +66,7 @@ func (o *Operator) answerSensors(r operators.Reader, _ *operators.NoQuestion) (*
 	s := &Sensors{Location: r.Key(), MatchedSales: t.Delay.Sales, AlertWait: roundToSeconds(t.Delay.findWait())}
 	s.ClockOffset = roundToSeconds(t.Clock.findOffset())
 	s.TillDelay = roundToSeconds(max(0, t.Clock.Lag+t.Clock.findOffset()))
-	if t.countOverdue(r.LogTime()) >= offlineRun {
+	if t.areOffline(r.LogTime()) {
 		s.OfflineSince = t.Outage.Since
 	}
 	if rate, _ := o.readRate.Get(r, ""); rate.Expected > 0 {

@@ -43,7 +43,7 @@ const (
 	uploadGap = 10 * state.Second
 	// salesMemory is the number of sales at which the counts are halved.
 	salesMemory = 1024
-	// longestDecay is how many late sales it takes to forget most of the longest lateness.
+	// longestDecay is how many sales it takes to forget most of the longest lateness.
 	longestDecay = 64
 	// Late tills are prompt again after a run of sales that is promptRuns times as long as usual, within these bounds.
 	promptRuns, shortestPromptRun, longestPromptRun = 4, 24, 256
@@ -63,6 +63,10 @@ func (d *TillDelay) addSale(lateness, arrived state.Time, isCatchingUp bool) {
 	}
 	if lateness <= gatherDelay {
 		d.PromptRun++
+		d.Longest -= d.Longest / longestDecay
+		return
+	}
+	if isCatchingUp && d.PromptRun >= shortestPromptRun { // one outage does not make prompt tills late
 		return
 	}
 	if arrived-d.LastLate > uploadGap && !isCatchingUp {
@@ -70,6 +74,14 @@ func (d *TillDelay) addSale(lateness, arrived state.Time, isCatchingUp bool) {
 	}
 	d.PromptRun, d.LastLate = 0, max(d.LastLate, arrived)
 	d.Longest = max(min(lateness, maxWait), d.Longest-d.Longest/longestDecay)
+}
+
+// addOutage counts all of the stored sales as one late upload. Tills that fail repeatedly are no longer prompt.
+func (d *TillDelay) addOutage(isRepeated bool) {
+	d.Late++
+	if isRepeated {
+		d.PromptRun = 0
+	}
 }
 
 // findWait returns how long an alert waits for a sale. The margin is wide: a false alert costs more than a few further

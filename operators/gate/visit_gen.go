@@ -165,8 +165,8 @@ func (x *Passage) Visit(v state.Visitor) {
 		if e.Level() >= feature.ExitEvidence {
 			e.End(e.Fields(1).Struct(e, &x.Signal))
 		}
-		if e.Level() >= feature.ExitEvidence && (x.Earlier != 0 || x.Sold != 0 || x.IsFound || x.IsFaint) {
-			e.End(e.Fields(4).Int(x.Earlier).Int(int64(x.Sold)).Bool(x.IsFound).Bool(x.IsFaint))
+		if e.Level() >= feature.ExitEvidence && (x.Earlier != 0 || x.Sold != 0 || x.IsFound || x.IsStray || x.IsFaint) {
+			e.End(e.Fields(5).Int(x.Earlier).Int(int64(x.Sold)).Bool(x.IsFound).Bool(x.IsStray).Bool(x.IsFaint))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "tag", &x.Tag)
@@ -175,15 +175,15 @@ func (x *Passage) Visit(v state.Visitor) {
 			state.VisitStruct(v, "signal", &x.Signal)
 		}
 		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
-			d.Fields(4).Int(&x.Earlier).Int((*int64)(&x.Sold)).Bool(&x.IsFound).Bool(&x.IsFaint)
+			d.Fields(5).Int(&x.Earlier).Int((*int64)(&x.Sold)).Bool(&x.IsFound).Bool(&x.IsStray).Bool(&x.IsFaint)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(26+len(x.Role)+len(x.Zone)).AddStruct(true, &x.Tag)
 		if b.Level() >= feature.ExitEvidence {
 			b.Add(5).AddStruct(true, &x.Signal)
 		}
-		if b.Level() >= feature.ExitEvidence && (x.Earlier != 0 || x.Sold != 0 || x.IsFound || x.IsFaint) {
-			b.Add(20)
+		if b.Level() >= feature.ExitEvidence && (x.Earlier != 0 || x.Sold != 0 || x.IsFound || x.IsStray || x.IsFaint) {
+			b.Add(21)
 		}
 	} else {
 		state.VisitStruct(v, "tag", &x.Tag)
@@ -195,10 +195,11 @@ func (x *Passage) Visit(v state.Visitor) {
 		if v.Level() >= feature.ExitEvidence {
 			state.VisitStruct(v, "signal", &x.Signal)
 		}
-		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Earlier != 0 || x.Sold != 0 || x.IsFound || x.IsFaint) {
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Earlier != 0 || x.Sold != 0 || x.IsFound || x.IsStray || x.IsFaint) {
 			v.Int("earlier", &x.Earlier)
 			v.Time("sold", &x.Sold)
 			v.Bool("found", &x.IsFound)
+			v.Bool("stray", &x.IsStray)
 			v.Bool("faint", &x.IsFaint)
 		}
 	}
@@ -238,15 +239,24 @@ func (x *Stays) Visit(v state.Visitor) {
 		if e.Level() >= feature.ExitEvidence {
 			e.End(e.Fields(1).Struct(e, &x.Bursts))
 		}
+		if e.Level() >= feature.ExitEvidence && (len(x.Neighbours) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.Neighbours), func(i int) state.Visitable { return &x.Neighbours[i] }))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5).AddStructs(len(x.List), func(i int) state.Visitable { return &x.List[i] })
 		if b.Level() >= feature.ExitEvidence {
 			b.Add(5).AddStruct(true, &x.Bursts)
 		}
+		if b.Level() >= feature.ExitEvidence && (len(x.Neighbours) > 0) {
+			b.Add(5).AddStructs(len(x.Neighbours), func(i int) state.Visitable { return &x.Neighbours[i] })
+		}
 	} else {
 		state.VisitStructs(v, "list", &x.List)
 		if v.Level() >= feature.ExitEvidence {
 			state.VisitStruct(v, "bursts", &x.Bursts)
+		}
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, len(x.Neighbours) > 0) {
+			state.VisitStructs(v, "neighbours", &x.Neighbours)
 		}
 	}
 }
@@ -368,16 +378,17 @@ func (x *Door) Visit(v state.Visitor) {
 
 func (x *Band) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Int(x.Index).Int(x.Paid).Int(x.Unpaid).Int(x.Found))
+		e.End(e.Fields(5).Int(x.Index).Int(x.Paid).Int(x.Unpaid).Int(x.Found).Int(int64(x.LastUnpaid)))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(4).Int(&x.Index).Int(&x.Paid).Int(&x.Unpaid).Int(&x.Found)
+		d.Fields(5).Int(&x.Index).Int(&x.Paid).Int(&x.Unpaid).Int(&x.Found).Int((*int64)(&x.LastUnpaid))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(36)
+		b.Add(45)
 	} else {
 		v.Int("index", &x.Index)
 		v.Int("paid", &x.Paid)
 		v.Int("unpaid", &x.Unpaid)
 		v.Int("found", &x.Found)
+		v.Time("last_unpaid", &x.LastUnpaid)
 	}
 }
 
@@ -419,33 +430,24 @@ func (x *Incident) Visit(v state.Visitor) {
 		if e.Level() >= feature.SteppedScans {
 			e.End(e.Fields(2).Bool(x.IsIndexed).Int(x.Reported))
 		}
-		if e.Level() >= feature.ExitEvidence {
-			e.End(e.Fields(1).Struct(e, &x.Signal))
-		}
-		if e.Level() >= feature.ExitEvidence && (x.Arrived != 0 || x.Unsold != 0 || x.Earlier != 0 || x.WasHeld || x.WasOffline) {
-			e.End(e.Fields(5).Int(int64(x.Arrived)).Int(x.Unsold).Int(x.Earlier).Bool(x.WasHeld).Bool(x.WasOffline))
+		if e.Level() >= feature.ExitEvidence && (x.Arrived != 0 || x.Unsold != 0 || x.WasHeld || x.WasOffline) {
+			e.End(e.Fields(4).Int(int64(x.Arrived)).Int(x.Unsold).Bool(x.WasHeld).Bool(x.WasOffline))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Zone).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).String(&x.Alert).Bool(&x.Pending)
 		if d.Level() >= feature.SteppedScans {
 			d.Fields(2).Bool(&x.IsIndexed).Int(&x.Reported)
 		}
-		if d.Level() >= feature.ExitEvidence {
-			state.VisitStruct(v, "signal", &x.Signal)
-		}
 		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
-			d.Fields(5).Int((*int64)(&x.Arrived)).Int(&x.Unsold).Int(&x.Earlier).Bool(&x.WasHeld).Bool(&x.WasOffline)
+			d.Fields(4).Int((*int64)(&x.Arrived)).Int(&x.Unsold).Bool(&x.WasHeld).Bool(&x.WasOffline)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(29 + len(x.Zone) + len(x.Alert))
 		if b.Level() >= feature.SteppedScans {
 			b.Add(10)
 		}
-		if b.Level() >= feature.ExitEvidence {
-			b.Add(5).AddStruct(true, &x.Signal)
-		}
-		if b.Level() >= feature.ExitEvidence && (x.Arrived != 0 || x.Unsold != 0 || x.Earlier != 0 || x.WasHeld || x.WasOffline) {
-			b.Add(29)
+		if b.Level() >= feature.ExitEvidence && (x.Arrived != 0 || x.Unsold != 0 || x.WasHeld || x.WasOffline) {
+			b.Add(20)
 		}
 	} else {
 		v.String("zone", &x.Zone)
@@ -457,13 +459,9 @@ func (x *Incident) Visit(v state.Visitor) {
 			v.Bool("indexed", &x.IsIndexed)
 			v.Int("reported", &x.Reported)
 		}
-		if v.Level() >= feature.ExitEvidence {
-			state.VisitStruct(v, "signal", &x.Signal)
-		}
-		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Arrived != 0 || x.Unsold != 0 || x.Earlier != 0 || x.WasHeld || x.WasOffline) {
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Arrived != 0 || x.Unsold != 0 || x.WasHeld || x.WasOffline) {
 			v.Time("arrived", &x.Arrived)
 			v.Int("unsold", &x.Unsold)
-			v.Int("earlier", &x.Earlier)
 			v.Bool("held", &x.WasHeld)
 			v.Bool("offline", &x.WasOffline)
 		}
@@ -473,25 +471,38 @@ func (x *Incident) Visit(v state.Visitor) {
 func (x *Suspect) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).Struct(e, &x.Tag).Bool(x.Unsold).Bool(x.Reported))
-		if e.Level() >= feature.ExitEvidence && (x.IsFound) {
-			e.End(e.Fields(1).Bool(x.IsFound))
+		if e.Level() >= feature.ExitEvidence {
+			e.End(e.Fields(1).Struct(e, &x.Signal))
+		}
+		if e.Level() >= feature.ExitEvidence && (x.Earlier != 0 || x.IsFound) {
+			e.End(e.Fields(2).Int(x.Earlier).Bool(x.IsFound))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "tag", &x.Tag)
 		d.Fields(2).Bool(&x.Unsold).Bool(&x.Reported)
+		if d.Level() >= feature.ExitEvidence {
+			state.VisitStruct(v, "signal", &x.Signal)
+		}
 		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
-			d.Fields(1).Bool(&x.IsFound)
+			d.Fields(2).Int(&x.Earlier).Bool(&x.IsFound)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(7).AddStruct(true, &x.Tag)
-		if b.Level() >= feature.ExitEvidence && (x.IsFound) {
-			b.Add(1)
+		if b.Level() >= feature.ExitEvidence {
+			b.Add(5).AddStruct(true, &x.Signal)
+		}
+		if b.Level() >= feature.ExitEvidence && (x.Earlier != 0 || x.IsFound) {
+			b.Add(10)
 		}
 	} else {
 		state.VisitStruct(v, "tag", &x.Tag)
 		v.Bool("unsold", &x.Unsold)
 		v.Bool("reported", &x.Reported)
-		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.IsFound) {
+		if v.Level() >= feature.ExitEvidence {
+			state.VisitStruct(v, "signal", &x.Signal)
+		}
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Earlier != 0 || x.IsFound) {
+			v.Int("earlier", &x.Earlier)
 			v.Bool("found", &x.IsFound)
 		}
 	}

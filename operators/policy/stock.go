@@ -13,48 +13,26 @@ import (
 // NameStock names the policy of tags, shelves, gates and stock proposals.
 const NameStock = "stock"
 
-var (
-	builtInStock = newBuiltIns(NameStock)
-	// legacyStock is the built-in policy below feature.ExitEvidence.
-	legacyStock = newLegacyStock()
-)
-
-func newLegacyStock() *event.Policy {
-	p := Default(NameStock)
-	p.Stock.Gates.SaleWindow = 30 * state.Minute
-	return p
-}
+var builtInStock = newBuiltIns(NameStock)
 
 // findBuiltInStock lets counts correct the book only in clusters where they have done so from the first event.
 func findBuiltInStock(r operators.Reader) *event.Policy {
-	switch {
-	case operators.LevelOf(r) < feature.ExitEvidence:
-		return legacyStock
-	case operators.IsFoundedSince(r, feature.CountEvidence):
+	if operators.IsFoundedSince(r, feature.CountEvidence) {
 		return builtInStock.founded
 	}
 	return builtInStock.upgraded
 }
 
-func findStockInForce(r operators.Reader, policies operators.Broadcast[event.Policy]) *event.StockPolicy {
-	if published := policies.Get(r, NameStock); published != nil {
-		return published.Stock
-	}
-	return findBuiltInStock(r).Stock
-}
-
-// Gates returns the gates section of the stock policy in force. It must not be modified.
-func Gates(r operators.Reader, policies operators.Broadcast[event.Policy]) *event.GatesPolicy {
-	return &findStockInForce(r, policies).Gates
-}
-
 // Shelves returns the shelves section of the stock policy in force. It must not be modified.
 func Shelves(r operators.Reader, policies operators.Broadcast[event.Policy]) *event.ShelvesPolicy {
-	return &findStockInForce(r, policies).Shelves
+	if published := policies.Get(r, NameStock); published != nil {
+		return &published.Stock.Shelves
+	}
+	return &findBuiltInStock(r).Stock.Shelves
 }
 
 // Stock returns the stock policy in force. It must not be modified. Every order reads it, so it does not ask which
-// built-in policy the cluster has: use [Gates] and [Shelves] for the sections in which those differ.
+// built-in policy the cluster has: use [Shelves] for the section in which those differ.
 func Stock(r operators.Reader, policies operators.Broadcast[event.Policy]) *event.Policy {
 	return cmp.Or(policies.Get(r, NameStock), builtInStock.upgraded)
 }

@@ -45,6 +45,7 @@ type Tag struct {
 	firstTryOns operators.Table[TryOns]          `name:"first_tries" lifetime:"tryOnRetention" opts:"main"` // of one zone, as most tags are only tried on in one
 	tryOns      operators.Table[TryOns]          `name:"tries" rows:"maxZones" lifetime:"tryOnRetention"`   // of the others, by location and zone
 	emitTimer   operators.Timer                  `name:"begun" call:"emitTryOns"`
+	foundTimer  operators.Timer                  `name:"found" call:"announceFound"`
 
 	_ operators.Watermark
 }

@@ -17,6 +17,10 @@ const (
 	exitPause = 30 * state.Second
 	// exitMemory is for how long after an exit read the gates can take it back.
 	exitMemory = 3 * state.Day
+	// stayCheck is how long a shelf must keep a tag that an exit has just read. One that has left times out sooner.
+	stayCheck = 2 * state.Minute
+	// overtakeSpan is by how much the reads of an exit's several readers may be out of order.
+	overtakeSpan = 5 * state.Second
 	// uploadDelay is how much later than a handheld's read its batch may be stamped.
 	uploadDelay = 10 * state.Minute
 )
@@ -42,13 +46,27 @@ func (o *Tag) recordMove(c operators.Context, e *TagMoved) error {
 	if o.fact.Count(c)+o.deletedFact.Count(c)+o.mark.Count(c) > 0 {
 		o.sendLabel(c)
 	}
-	if o.wasGone(c, e.Place.Time, 0) {
-		tag := event.Tag{EPC: c.Key(), SKU: o.findSKU(c, "")}
-		if tag.SKU == "" && e.Place.Item {
-			tag.GTIN = gtinOfKey(tag.EPC)
-		}
-		o.Found.Emit(c, c.Key(), &event.TagFound{Tag: tag, Location: e.Place.Location, Time: e.Place.Time})
+	switch {
+	case !o.wasGone(c, e.Place.Time, 0):
+	case o.wasGone(c, e.Place.Time, exitPause):
+		return o.announceFound(c, "")
+	default: // an antenna near the door may have read it on its way out
+		o.foundTimer.Set(c, "", c.LogTime()+stayCheck)
 	}
+	return nil
+}
+
+// announceFound tells the gates that a tag which was sold, or has passed an exit, is on a shelf.
+func (o *Tag) announceFound(c operators.Context, _ string) error {
+	current, present := o.place.Get(c, "")
+	if !present || !o.wasGone(c, current.Time, 0) {
+		return nil
+	}
+	tag := event.Tag{EPC: c.Key(), SKU: o.findSKU(c, "")}
+	if tag.SKU == "" && current.Item {
+		tag.GTIN = gtinOfKey(tag.EPC)
+	}
+	o.Found.Emit(c, c.Key(), &event.TagFound{Tag: tag, Location: current.Location, Time: current.Time})
 	return nil
 }
 
@@ -72,16 +90,26 @@ func (o *Tag) leaveLocation(c operators.Context, location string, at state.Time)
 // keepSighting stores the latest sighting by antennas of a role, and returns the one before.
 func (o *Tag) keepSighting(c operators.Context, role string, p place) place {
 	before, _ := o.sightings.Get(c, role)
-	if p.Time >= before.Time && p != before && !p.isWeakerRepeatOf(before) {
+	if p.isRepeatOf(before) {
+		p.Level = max(p.Level, before.Level)
+		if p.isStrongerThan(before) {
+			p.Time = max(p.Time, before.Time)
+		}
+	}
+	if p.Time >= before.Time && p != before {
 		o.sightings.Set(c, role, p)
 	}
 	return before
 }
 
-// isWeakerRepeatOf reports whether an exit has read a tag better in the same epoch.
-func (p place) isWeakerRepeatOf(before place) bool {
-	return p.Level < before.Level && epochOf(p.Time) == epochOf(before.Time) && p.Location == before.Location &&
-		p.Zone == before.Zone
+// isRepeatOf reports whether a zone has already reported the tag in the same epoch, or in a later one.
+func (p place) isRepeatOf(before place) bool {
+	return p.Location == before.Location && p.Zone == before.Zone && epochOf(p.Time) <= epochOf(before.Time)
+}
+
+// isStrongerThan reports whether an exit has read a tag better at about the same time.
+func (p place) isStrongerThan(before place) bool {
+	return p.Level > before.Level && before.Time-p.Time <= overtakeSpan
 }
 
 func (o *Tag) recordSighting(c operators.Context, e *event.TagSighted) error {
@@ -106,8 +134,7 @@ func (o *Tag) recordSighting(c operators.Context, e *event.TagSighted) error {
 	case e.Session != "":
 		o.countTag(c, tag, e)
 	case isGate(e.Role):
-		isRepeat := before.Location == e.Location && before.Zone == e.Zone && epochOf(e.Time) <= epochOf(before.Time)
-		if isRepeat && !before.isWeakerRepeatOf(seen) {
+		if seen.isRepeatOf(before) && !seen.isStrongerThan(before) {
 			return operators.ErrDuplicate
 		}
 		mark, _ := o.mark.Get(c, "")

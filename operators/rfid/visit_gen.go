@@ -108,6 +108,7 @@ func (o *Tag) Declare(d *operators.Declaration) {
 	o.firstTryOns = operators.Keeps[TryOns](d, "first_tries", operators.Main(), operators.Lifetime(tryOnRetention))
 	o.tryOns = operators.Keeps[TryOns](d, "tries", operators.MaxRows(maxZones), operators.Lifetime(tryOnRetention))
 	o.emitTimer = operators.OnTimer(d, "begun", operators.LogClock, o.emitTryOns)
+	o.foundTimer = operators.OnTimer(d, "found", operators.LogClock, o.announceFound)
 	operators.ReadsWatermark(d)
 }
 
