@@ -13,8 +13,8 @@ const (
 type storeComparison struct {
 	part string // empty for all
 
-	noisy, clean                            *storeResult
-	accurateBook, wrongBook, hardTags, deep *storeResult
+	noisy, clean              *storeResult
+	wrongBook, hardTags, deep *storeResult
 }
 
 // storeResult is one store at both levels.
@@ -38,7 +38,7 @@ func compareStores(seed uint64, part string) (*storeComparison, error) {
 	c := &storeComparison{part: part}
 	noisy := noisyStore
 	switch part {
-	case partExits:
+	case partExits, partCounts:
 		noisy = noisy.withoutPhones()
 	case partVisits:
 		noisy = noisy.withPhonesOnly()
@@ -48,9 +48,8 @@ func compareStores(seed uint64, part string) (*storeComparison, error) {
 		scenario scenario
 		result   **storeResult
 	}{
-		{c.hasPart(partExits) || c.hasPart(partVisits), noisy, &c.noisy},
+		{true, noisy, &c.noisy},
 		{c.hasPart(partExits), cleanStore, &c.clean},
-		{c.hasPart(partCounts), accurateBookStore, &c.accurateBook},
 		{c.hasPart(partCounts), wrongBookStore, &c.wrongBook},
 		{c.hasPart(partCounts), hardTagStore, &c.hardTags},
 		{c.hasPart(partCounts), deepStore, &c.deep},
@@ -83,7 +82,7 @@ func scoreStore(level uint64, h *storeHistory) (*storeScore, error) {
 		return nil, fmt.Errorf("%q at level %d: %w", h.name, level, err)
 	}
 	score := &storeScore{rejections: o.rejections}
-	if h.hasThefts {
+	if h.departures > 0 && !h.isOnlyCounted {
 		score.exits = scoreExits(h, o)
 	}
 	if len(h.counts) > fifthCountDay {
@@ -96,7 +95,7 @@ func scoreStore(level uint64, h *storeHistory) (*storeScore, error) {
 }
 
 func (c *storeComparison) listResults() (results []*storeResult) {
-	for _, r := range []*storeResult{c.noisy, c.clean, c.accurateBook, c.wrongBook, c.hardTags, c.deep} {
+	for _, r := range []*storeResult{c.noisy, c.clean, c.wrongBook, c.hardTags, c.deep} {
 		if r != nil {
 			results = append(results, r)
 		}

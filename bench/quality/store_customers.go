@@ -20,16 +20,21 @@ const (
 	displayTheftRate = 0.10 // of stolen units
 )
 
+// till is one checkout lane.
+type till struct {
+	isLate    bool
+	clockLead time.Duration
+}
+
 var (
+	noisyTills = []till{{isLate: true}, {isLate: true}, {isLate: true, clockLead: tillClockLead}, {clockLead: tillClockLead}}
+
 	basketSizes = []int{1, 1, 1, 1, 2, 2, 3}
 	theftSizes  = []int{1, 1, 1, 1, 2}
 )
 
 func (g *storeGenerator) planCustomers(d int) {
-	unpaid := 0
-	if g.hasThefts {
-		unpaid = g.departures * theftPercent / 100
-	}
+	unpaid := g.departures * theftPercent / 100
 	g.planBaskets(d, g.departures-unpaid, basketSizes, g.sellGoods)
 	g.planBaskets(d, unpaid, theftSizes, g.stealGoods)
 }
@@ -99,7 +104,11 @@ func (g *storeGenerator) returnGarment(at time.Duration, tag *garment) {
 func (g *storeGenerator) recordAtTill(at time.Duration, typ string, goods []*garment, fields object) (isOffline bool) {
 	stamped, arrival := at, at+g.drawTime(time.Second, 4*time.Second)
 	if g.isNoisy {
-		stamped, arrival = at+tillClockLead, at+g.drawTime(minTillDelay, maxTillDelay)
+		k := drawFrom(g.random, noisyTills)
+		if k.isLate {
+			arrival = at + g.drawTime(minTillDelay, maxTillDelay)
+		}
+		stamped += k.clockLead
 		isOffline = arrival >= outageStart && arrival < outageEnd
 	}
 	if isOffline { // the tills send their backlog within five minutes

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"time"
@@ -11,9 +12,10 @@ const (
 	cleanDoorMissRate  = 0.02
 	shieldedRate       = 0.05 // of departing tags, which a bag or a body makes as faint as a stray
 	secondSightingRate = 0.50
+	decimalCommaRate   = 0.05 // of RSSI values
 
-	displayPlaces      = 40
-	exchangedPerDay    = 8
+	displayPlaces      = 70
+	exchangedPerDay    = 14
 	minStraysPerDay    = 5 // per garment on display
 	maxStraysPerDay    = 45
 	carriedPastPercent = 4 // of departures
@@ -86,6 +88,9 @@ func (g *storeGenerator) reportAtDoor(together ...happening) {
 			if second < len(h.reads) {
 				read := h.reads[second].buildJSON(h.tag)
 				read["time"] = seasonStart.Add(at)
+				if g.isNoisy && g.happens(decimalCommaRate) {
+					read["rssi_dbm"] = fmt.Sprint(h.reads[second].rssi, ",00")
+				}
 				reads = append(reads, read)
 			}
 		}

@@ -30,13 +30,13 @@ func (c *storeComparison) formatReport() string {
 	fmt.Fprintf(&b, "Simulated stores, scored after %d days of learning. ", learningDays)
 	b.WriteString("Delays are the median and the 95th percentile.\nBoth levels use this build's decoder.\n")
 	for _, r := range c.listResults() {
-		if r.current.exits != nil {
+		if r.current.exits != nil && c.hasPart(partExits) {
 			beginTable(&b, partExits, r).addExits()
 		}
 		if r.current.visits != nil {
 			beginTable(&b, partVisits, r).addVisits()
 		}
-		if r.history.hasLosses {
+		if r.history.hasLosses && c.hasPart(partCounts) {
 			beginTable(&b, partCounts, r).addCounts()
 		}
 		storeTable{&b, r}.addRejections()
@@ -54,7 +54,6 @@ func (t storeTable) addExits() {
 			t.addRow("False alerts: "+kind, func(s *storeScore) any { return s.exits.falseAlerts[kind] })
 		}
 	}
-	t.addRow("SKUs exact after the fifth count", func(s *storeScore) any { return s.counts.exact })
 }
 
 func (t storeTable) addCounts() {

@@ -40,28 +40,26 @@ type scenario struct {
 	departures int   // tags that leave each day
 
 	isNoisy      bool // strays, late tills, lingering, returns, reads through walls and failed counts
-	hasThefts    bool // through the door
 	hasLosses    bool // see lossPercent
 	hasPhones    bool
 	hasWrongBook bool // for a third of the SKUs
 	hasHardTags  bool
+
+	isOnlyCounted bool // its exits are not scored
 }
 
 var (
 	noisyStore = scenario{name: "Noisy store", days: 12, skus: 300, depths: usualDepths, departures: 500,
-		isNoisy: true, hasThefts: true, hasPhones: true}
-	cleanStore = scenario{name: "Clean store", days: 12, skus: 300, depths: usualDepths, departures: 500,
-		hasThefts: true}
+		isNoisy: true, hasLosses: true, hasPhones: true}
+	cleanStore = scenario{name: "Clean store", days: 12, skus: 300, depths: usualDepths, departures: 500}
 
-	// In these stores the losses replace the thefts, so that every loss has the same number of counts after it.
-	accurateBookStore = scenario{name: "Accurate book", days: lostUploadDay + 1, skus: 600, depths: usualDepths,
-		departures: 150, isNoisy: true, hasLosses: true}
-	wrongBookStore = scenario{name: "Wrong book", days: fifthCountDay + 1, skus: 600, depths: usualDepths,
-		departures: 150, isNoisy: true, hasLosses: true, hasWrongBook: true}
-	hardTagStore = scenario{name: "Hard tags", days: fifthCountDay + 1, skus: 600, depths: usualDepths,
-		departures: 150, isNoisy: true, hasLosses: true, hasHardTags: true}
-	deepStore = scenario{name: "Deep stock", days: fifthCountDay + 1, skus: 100, depths: deepDepths,
-		departures: 150, isNoisy: true, hasLosses: true}
+	// These are the noisy store with a further difficulty for its counts.
+	wrongBookStore = scenario{name: "Wrong book", days: fifthCountDay + 1, skus: 300, depths: usualDepths,
+		departures: 500, isNoisy: true, hasLosses: true, isOnlyCounted: true, hasWrongBook: true}
+	hardTagStore = scenario{name: "Hard tags", days: fifthCountDay + 1, skus: 300, depths: usualDepths,
+		departures: 500, isNoisy: true, hasLosses: true, isOnlyCounted: true, hasHardTags: true}
+	deepStore = scenario{name: "Deep stock", days: fifthCountDay + 1, skus: 300, depths: deepDepths,
+		departures: 500, isNoisy: true, hasLosses: true, isOnlyCounted: true}
 )
 
 // withoutPhones has the same goods, tills and reads, because phones have a random stream of their own.

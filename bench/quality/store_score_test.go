@@ -54,7 +54,7 @@ func TestWithdrawalAffectsOnlyItsTags(t *testing.T) {
 }
 
 func TestScoreCounts(t *testing.T) {
-	h := &storeHistory{scenario: accurateBookStore, book: []int{0, 1, -1}, isRobbed: []bool{true, false, false}}
+	h := &storeHistory{scenario: noisyStore, book: []int{0, 1, -1}, isRobbed: []bool{true, false, false}}
 	o := newObservations()
 	for range h.days {
 		h.counts = append(h.counts, countTruth{units: []int{4, 4, 4}, isSkipped: make([]bool, 3)})

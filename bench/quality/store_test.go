@@ -9,7 +9,7 @@ import (
 
 // Tune on seeds 1 to 9, never on these.
 func TestStoreWithAllNoise(t *testing.T) {
-	tier.Require(t, tier.Full) // applies six stores twice for each seed
+	tier.Require(t, tier.Full) // applies five stores twice for each seed
 	for _, seed := range []uint64{101, 102} {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { checkStoreTargets(t, seed) })
 	}
@@ -60,7 +60,7 @@ func checkExitTargets(t *testing.T, c *storeComparison) {
 }
 
 func checkCountTargets(t *testing.T, c *storeComparison) {
-	got := c.accurateBook.current.counts
+	got := c.noisy.current.counts
 	checkShare(t, "exact SKUs from an accurate book", got.exact, stockTarget)
 	checkShare(t, "exact SKUs from a wrong book", c.wrongBook.current.counts.exact, stockTarget)
 	if got.incomplete.writtenOff > 0 || got.lost.writtenOff > 0 {
@@ -85,7 +85,7 @@ func checkVisitTargets(t *testing.T, r *storeResult) {
 
 // checkNoise fails if the stores lack the hard cases, without which the targets mean nothing.
 func checkNoise(t *testing.T, c *storeComparison) {
-	exits, visits, counts := c.noisy.baseline.exits, c.noisy.baseline.visits, c.accurateBook.baseline.counts
+	exits, visits, counts := c.noisy.baseline.exits, c.noisy.baseline.visits, c.noisy.baseline.counts
 	for _, figure := range []struct {
 		name  string
 		got   fraction
@@ -129,8 +129,7 @@ func checkRejections(t *testing.T, s *storeScore) {
 
 // The baseline's behaviour is fixed, so this test fails only if the benchmark no longer sees what the product does.
 func TestSmallStoreIsObserved(t *testing.T) {
-	h := generateStore(1, scenario{days: fifthCountDay + 1, skus: 60, depths: usualDepths, departures: 100,
-		hasThefts: true})
+	h := generateStore(1, scenario{days: fifthCountDay + 1, skus: 60, depths: usualDepths, departures: 100})
 	score, err := scoreStore(baselineLevel, h)
 	if err != nil {
 		t.Fatal(err)
