@@ -8,14 +8,20 @@ import (
 
 // A sale whose goods have not left within the sale window belongs to a customer who is still in the store, or to one whom
 // the door has missed. In the first case it must cover a later tag. In the second it would only hide a theft. A location
-// learns which case it has.
+// learns which case it has, and for how long its customers linger.
 
 // AlertTally counts the tags in a location's recent alerts, and its evidence about sales that stay unused.
 type AlertTally struct {
 	Alerted   int64 `v:"alerted"`
 	Withdrawn int64 `v:"withdrawn"`
-	Late      int64 `v:"late"`   // tags that only an old sale could explain
 	Unused    int64 `v:"unused"` // old sales that buyers with a sale of their own came across, up to unusedSales
+
+	Late []LateTags `v:"late"` // by the window after the sale window in which they left
+}
+
+// LateTags counts the tags that only an old sale could explain.
+type LateTags struct {
+	Tags int64 `v:"tags"`
 }
 
 const (
@@ -26,8 +32,8 @@ const (
 	// unusedSales show that a door misses buyers.
 	unusedSales = 2
 	// Customers are taken to linger while there is one late tag to lateShare standing alerts. Far fewer thieves meet an
-	// unused sale by chance. Half a late tag is assumed from the start.
-	lateShare = 8
+	// unused sale by chance. They are also taken to linger until there are firstAlerts.
+	lateShare, firstAlerts = 16, 4
 	// probedSales bounds the search for an unused sale.
 	probedSales = 8
 )
@@ -37,20 +43,48 @@ func findLingerSpan(rules *event.GatesPolicy) state.Time {
 	return min(lingerWindows*rules.SaleWindow, longestLinger)
 }
 
+// forgetOldTags also makes Late the caller's own copy.
 func (t *AlertTally) forgetOldTags() {
-	if t.Alerted+t.Late >= alertMemory {
-		t.Alerted, t.Withdrawn, t.Late = t.Alerted/2, t.Withdrawn/2, t.Late/2
+	late, total := make([]LateTags, lingerWindows), t.Alerted
+	copy(late, t.Late)
+	for _, l := range late {
+		total += l.Tags
+	}
+	if t.Late = late; total < alertMemory {
+		return
+	}
+	t.Alerted, t.Withdrawn = t.Alerted/2, t.Withdrawn/2
+	for i := range late {
+		late[i].Tags /= 2
 	}
 }
 
-// acceptLateTag counts a tag that has met an old sale with a free unit, and reports whether that sale may cover it.
-func (o *Operator) acceptLateTag(c operators.Context) bool {
+// acceptOldSale counts a tag that has met an old sale with a free unit, and reports whether that sale may cover it.
+func (o *Operator) acceptOldSale(c operators.Context, v *Verdict, m *Movement) bool {
+	rules := o.readPolicy(c)
+	beyond := v.Passage.Time - m.Time - rules.SaleWindow
+	if beyond <= 0 { // a slow clock has only made the sale seem old
+		return true
+	}
+	// The tag's own sale may yet arrive. The tag tries again shortly before its alert is due.
+	if due := v.Arrived + 3*o.readTills(c).Delay.findWait()/4; c.LogTime() < due {
+		o.lingerTimer.Set(c, v.Passage.rowKey(), due)
+		return false
+	}
 	t, _ := o.alertTally.Get(c, "")
-	isAccepted := t.Unused < unusedSales || lateShare*t.Late+lateShare/2 > t.Alerted-t.Withdrawn
 	t.forgetOldTags()
-	t.Late++
+	late := &t.Late[min(lingerWindows*beyond/findLingerSpan(rules), lingerWindows-1)]
+	isAccepted := t.Unused < unusedSales || lateShare*late.Tags+firstAlerts > t.Alerted-t.Withdrawn
+	late.Tags++
 	o.alertTally.Set(c, "", t)
 	return isAccepted
+}
+
+func (o *Operator) retryOldSale(c operators.Context, row string) error {
+	if v, known := o.passages.Get(c, row); known && v.needsCover() && o.searches.Stored(c, row) == nil {
+		o.seekCover(c, &v)
+	}
+	return nil
 }
 
 // probeOldSales looks for an unused sale that ends within a span, until the location knows that it has such sales.

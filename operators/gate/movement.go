@@ -38,7 +38,7 @@ type Share struct {
 }
 
 const (
-	// tillSkew is how much later than an exit its sale may be stamped, below feature.ExitEvidence.
+	// tillSkew is how much later than an exit its sale may have happened.
 	tillSkew = 2 * state.Minute
 	// transitWait is how long after its date, or its dispatch, a transfer is expected.
 	transitWait = 14 * state.Day

@@ -471,3 +471,40 @@ func TestEvidenceIsThatOfATagInTheAlert(t *testing.T) {
 		t.Errorf("evidence = %+v; want that of B1", s.evidence)
 	}
 }
+
+// leaveUnusedSales lets buyers come across the sales of two customers whom the door has missed. It also raises five
+// alerts.
+func (s *shop) leaveUnusedSales(k tills) {
+	var arrivals []arrival
+	for i := range state.Time(5) {
+		arrivals = append(arrivals, onTime(carryOut(i*4*hour+hour, fmt.Sprint("B", 10+int64(i)))),
+			onTime(sellUnits(i*4*hour+2*hour, "S1", 1)))
+		arrivals = append(arrivals, promptTills.serveCustomers(i*4*hour+3*hour, 2)...)
+	}
+	s.sendArrivals(append(arrivals, k.serveCustomers(day, 40)...)...)
+	s.waitUntil(2 * day)
+	clear(s.standing)
+}
+
+func TestUnusedSaleHidesNoLaterTheft(t *testing.T) {
+	late := tills{delay: func(customer int) state.Time { return state.Time(2+customer*7%9) * minute }}
+	for name, k := range map[string]tills{"prompt tills": promptTills, "late tills": late} {
+		t.Run(name, func(t *testing.T) {
+			s := openNoisyShop(t)
+			s.leaveUnusedSales(k)
+			arrivals := append(k.serveCustomers(2*day+hour, 1), onTime(sellUnits(2*day, "S1", 1)),
+				onTime(carryOut(2*day+hour+20*minute, "A1")))
+			s.sendArrivals(arrivals...)
+			s.waitUntil(2*day + 2*hour)
+			s.expectStanding("after a missed buyer, a buyer and a thief", "A1")
+		})
+	}
+}
+
+func TestShieldedBuyerKeepsHerSale(t *testing.T) {
+	s := openNoisyShop(t)
+	s.learnThreshold()
+	clear(s.standing)
+	s.sendInputs(sellUnits(day, "S1", 1), readStray(day+minute, "A1"))
+	s.expectQuickAlert(day+20*minute, "A2")
+}

@@ -137,8 +137,11 @@ func sortWaiting(c operators.Context, m *Movement, waiting []Verdict) {
 		if p.Role == event.RoleTill {
 			return timeBetween(p.Time, m.Time) - tillWindow - 1
 		}
-		if p.IsFaint {
+		if p.IsFaint && p.Earlier > 0 {
 			return longestSpan + p.Time - m.Time
+		}
+		if p.IsFaint { // after the tags that left at about the same time
+			return faintWalk + p.Time - m.Time
 		}
 		if leftBeforeSale(c, p, m) {
 			return m.Until - p.Time

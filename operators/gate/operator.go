@@ -65,6 +65,7 @@ type Operator struct {
 	differences operators.Table[event.DeliveryDifference] `name:"differences" lifetime:"freightKept"` // that they have found, by delivery and SKU
 
 	buyerTimer   operators.Timer `name:"buyer" call:"closeSale"`       // id: sale
+	lingerTimer  operators.Timer `name:"linger" call:"retryOldSale"`   // id: passage
 	quietTimer   operators.Timer `name:"quiet" call:"closeLoad"`       // id: load
 	surplusTimer operators.Timer `name:"surplus" call:"assignSurplus"` // id: load
 

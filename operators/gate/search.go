@@ -27,7 +27,7 @@ type Search struct {
 	Last  string `v:"last"`
 	Later string `v:"later"` // the row of the last tag that passLater has found
 
-	HasReadOlder bool `v:"read_older" since:"feature.ExitEvidence" rare:"true"` // passOlder is over
+	OlderPasses int64 `v:"older_passes" since:"feature.ExitEvidence" rare:"true"` // how often passOlder has ended
 }
 
 // coveringKinds are searched for a free unit by the first passes.
@@ -40,7 +40,8 @@ const (
 )
 
 // passOlder comes before passEarlier. It reads the sales whose sale window is over. If the first pass did, each
-// buyer would take the unit of a missed one and leave a newer unit over, which in the end a thief would take.
+// buyer would take the unit of a missed one and leave a newer unit over, which in the end a thief would take. It is made
+// once for each of the lingerWindows, the newest first.
 const passOlder = passLater + 1
 
 // seeker is the working state of one step of a search.
@@ -94,12 +95,12 @@ func (s *seeker) followChain(v *Verdict) {
 // coverPassage covers a passage, finds that nothing does, or pauses. It returns the passage that has lost its sale, or nil.
 func (s *seeker) coverPassage(v *Verdict) (holder *Verdict) {
 	o, c, p := s.o, s.c, &v.Passage
-	if free := s.findFreeUnit(p); free != nil {
+	if free := s.findFreeUnit(v); free != nil {
 		o.takeCover(c, v, free)
 		return nil
 	}
 	switch {
-	case s.isPaused || s.First == "" || p.IsFaint:
+	case s.isPaused || s.First == "" || p.IsFaint && p.Earlier > 0:
 	case p.Role == event.RoleTill:
 		holder = s.findHolderForTill(p)
 	case c.Level() >= feature.BuyerLeavesAfter:
@@ -145,8 +146,8 @@ func scanPass[R any](s *seeker, table operators.Table[R], prefix string, from st
 }
 
 // findFreeUnit returns a copy of the first movement that has a unit for a passage, or nil.
-func (s *seeker) findFreeUnit(p *Passage) (free *Movement) {
-	kinds := coveringKinds[:]
+func (s *seeker) findFreeUnit(v *Verdict) (free *Movement) {
+	p, kinds := &v.Passage, coveringKinds[:]
 	if p.Role == event.RoleTill {
 		kinds = kinds[:1]
 	}
@@ -159,30 +160,36 @@ func (s *seeker) findFreeUnit(p *Passage) (free *Movement) {
 		free = s.scanMovements(p, kind, from, math.MaxInt64)
 	}
 	switch {
-	case s.isPaused || recent == p.Time || s.HasReadOlder:
+	case s.isPaused || recent == p.Time || s.OlderPasses == lingerWindows:
 		return free
 	case free != nil:
 		s.o.probeOldSales(s.c, p.Tag.SKU, p.Time, recent)
 		return free
 	}
-	return s.findOldSale(p, recent)
+	return s.findOldSale(v, recent)
 }
 
-// findOldSale makes passOlder, if that is due.
-func (s *seeker) findOldSale(p *Passage, recent state.Time) (free *Movement) {
-	if s.Pass == passEarlier && s.From == "" {
+// findOldSale goes on with passOlder.
+func (s *seeker) findOldSale(v *Verdict, recent state.Time) (free *Movement) {
+	p := &v.Passage
+	for free == nil && s.OlderPasses < lingerWindows {
 		s.Pass = passOlder
-	}
-	if s.Pass == passOlder {
-		if free = s.scanMovements(p, event.BookedSale, p.Time, recent); !s.isPaused {
-			s.Pass, s.HasReadOlder = passEarlier, true
+		from, until := splitSpan(p.Time, recent, s.OlderPasses+1), splitSpan(p.Time, recent, s.OlderPasses)
+		if free = s.scanMovements(p, event.BookedSale, from, until); s.isPaused {
+			return nil
 		}
+		s.OlderPasses++
 	}
-	// A slow clock makes prompt buyers seem late.
-	if free != nil && p.Time-free.Time > s.o.readPolicy(s.c).SaleWindow && !s.o.acceptLateTag(s.c) {
+	s.Pass, s.OlderPasses = passEarlier, lingerWindows
+	if free == nil || !s.o.acceptOldSale(s.c, v, free) {
 		return nil
 	}
 	return free
+}
+
+// splitSpan goes back from the end of a span by some of its lingerWindows parts.
+func splitSpan(from, until state.Time, parts int64) state.Time {
+	return until - (until-from)*state.Time(parts)/lingerWindows
 }
 
 // findRecentEnd returns the end of the oldest sale that the first pass reads.
@@ -262,8 +269,14 @@ func (s *seeker) mayYield(h *Verdict, p *Passage) bool {
 		return false
 	}
 	m := s.o.sales.Stored(s.c, h.Cover)
-	if m == nil || !mayBeBoughtBy(m, p) || !s.o.canCover(s.c, m, p) || s.o.isMuchWeaker(s.c, p, &h.Passage) {
+	switch {
+	case m == nil || !mayBeBoughtBy(m, p) || !s.o.canCover(s.c, m, p) || s.o.isMuchWeaker(s.c, p, &h.Passage):
 		return false
+	case p.IsFaint:
+		return h.Passage.Time < m.Time
+	case h.Passage.IsFaint && h.Passage.Earlier == 0:
+		// One faint read after a sale is more often its buyer's shielded bag than a stray read before the buyer lingers.
+		return p.Time <= m.Time+faintWalk
 	}
 	return h.Passage.IsFaint || s.o.isMuchWeaker(s.c, &h.Passage, p) || h.Passage.Time < m.Time || h.Passage.Time > p.Time
 }

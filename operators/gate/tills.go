@@ -52,6 +52,7 @@ const (
 	averagedLags = 32
 	// The shortest walks are taken to last usualWalk if they lie outside what a correct clock would show.
 	usualWalk, leastWalk, mostWalk = 20 * state.Second, -2 * state.Second, 2 * state.Minute
+	offsetMargin                   = 40 * state.Second
 	// fastClockTolerance is how much later than an exit its sale may be stamped. Events may be five minutes ahead.
 	fastClockTolerance = 6 * state.Minute
 )
@@ -134,8 +135,12 @@ func (o *Operator) readTills(r operators.Reader) *Tills {
 func (o *Operator) correctSale(c operators.Context, m *Movement) {
 	stamp := m.Time
 	m.Arrived = c.LogTime()
-	m.Time = min(stamp-o.readTills(c).Clock.findOffset(), m.Arrived)
-	m.From, m.Offset = min(stamp, m.Time)-fastClockTolerance, stamp-m.Time
+	offset := o.readTills(c).Clock.findOffset()
+	if offset != 0 { // it is an estimate, and a buyer must not seem to have left before paying
+		offset += offsetMargin
+	}
+	m.Time = min(stamp-offset, m.Arrived)
+	m.From, m.Offset = min(stamp-fastClockTolerance, m.Time-tillSkew), stamp-m.Time
 }
 
 // learnFromSale takes the first sale that explains a tag at an exit. arrived is 0 if the sale came at an unknown time

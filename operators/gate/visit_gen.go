@@ -96,6 +96,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.comparisons = operators.Keeps[Comparison](d, "comparisons", operators.Lifetime(freightKept))
 	o.differences = operators.Keeps[event.DeliveryDifference](d, "differences", operators.Lifetime(freightKept))
 	o.buyerTimer = operators.OnTimer(d, "buyer", operators.LogClock, o.closeSale)
+	o.lingerTimer = operators.OnTimer(d, "linger", operators.LogClock, o.retryOldSale)
 	o.quietTimer = operators.OnTimer(d, "quiet", operators.LogClock, o.closeLoad)
 	o.surplusTimer = operators.OnTimer(d, "surplus", operators.LogClock, o.assignSurplus)
 	o.incidentSteps = operators.OnSteps(d, "incident", operators.Steps{}, o.reportIncident)
@@ -510,16 +511,29 @@ func (x *Suspect) Visit(v state.Visitor) {
 
 func (x *AlertTally) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Int(x.Alerted).Int(x.Withdrawn).Int(x.Late).Int(x.Unused))
+		e.End(e.Fields(4).Int(x.Alerted).Int(x.Withdrawn).Int(x.Unused).Structs(e, len(x.Late), func(i int) state.Visitable { return &x.Late[i] }))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(4).Int(&x.Alerted).Int(&x.Withdrawn).Int(&x.Late).Int(&x.Unused)
+		d.Fields(3).Int(&x.Alerted).Int(&x.Withdrawn).Int(&x.Unused)
+		state.VisitStructs(v, "late", &x.Late)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(36)
+		b.Add(32).AddStructs(len(x.Late), func(i int) state.Visitable { return &x.Late[i] })
 	} else {
 		v.Int("alerted", &x.Alerted)
 		v.Int("withdrawn", &x.Withdrawn)
-		v.Int("late", &x.Late)
 		v.Int("unused", &x.Unused)
+		state.VisitStructs(v, "late", &x.Late)
+	}
+}
+
+func (x *LateTags) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Tags))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Tags)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("tags", &x.Tags)
 	}
 }
 
@@ -661,18 +675,18 @@ func (x *Arrival) Visit(v state.Visitor) {
 func (x *Search) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Int(x.Pass).String(x.From).String(x.First).String(x.Last).String(x.Later))
-		if e.Level() >= feature.ExitEvidence && (x.HasReadOlder) {
-			e.End(e.Fields(1).Bool(x.HasReadOlder))
+		if e.Level() >= feature.ExitEvidence && (x.OlderPasses != 0) {
+			e.End(e.Fields(1).Int(x.OlderPasses))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).Int(&x.Pass).String(&x.From).String(&x.First).String(&x.Last).String(&x.Later)
 		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
-			d.Fields(1).Bool(&x.HasReadOlder)
+			d.Fields(1).Int(&x.OlderPasses)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(29 + len(x.From) + len(x.First) + len(x.Last) + len(x.Later))
-		if b.Level() >= feature.ExitEvidence && (x.HasReadOlder) {
-			b.Add(1)
+		if b.Level() >= feature.ExitEvidence && (x.OlderPasses != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.Int("pass", &x.Pass)
@@ -680,8 +694,8 @@ func (x *Search) Visit(v state.Visitor) {
 		v.String("first", &x.First)
 		v.String("last", &x.Last)
 		v.String("later", &x.Later)
-		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.HasReadOlder) {
-			v.Bool("read_older", &x.HasReadOlder)
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.OlderPasses != 0) {
+			v.Int("older_passes", &x.OlderPasses)
 		}
 	}
 }
