@@ -1,6 +1,7 @@
 package event
 
 import (
+	"cmp"
 	"slices"
 
 	"anabranch.dev/internal/lib/feature"
@@ -21,16 +22,18 @@ type TagsRead struct {
 // CountFolded makes the core count outcomes by read, not by batch.
 func (e *TagsRead) CountFolded() int64 { return max(e.Folded, 1) }
 
-// TrimToLevel makes departures reads for a cluster that is not upgraded yet, which would
+// TrimToLevel makes departures reads, and drops peaks, for a cluster that is not upgraded yet, which would
 // otherwise refuse their whole batch.
 func (e *TagsRead) TrimToLevel(level uint64) state.Visitable {
-	if level >= feature.TagDepartures || !slices.ContainsFunc(e.Reads, func(r EpochRead) bool { return r.Gone }) {
-		return e
-	}
 	trimmed := *e
 	trimmed.Reads = slices.Clone(e.Reads)
 	for i := range trimmed.Reads {
-		trimmed.Reads[i].Gone = false
+		if level < feature.TagDepartures {
+			trimmed.Reads[i].Gone = false
+		}
+		if level < feature.ExitEvidence {
+			trimmed.Reads[i].Peak = 0
+		}
 	}
 	return &trimmed
 }
@@ -44,9 +47,16 @@ type EpochRead struct {
 	Antenna int64         `v:"antenna"`
 	Epoch   int64         `v:"epoch"`                              // since 1970, on the reader's clock
 	Count   int64         `v:"count"`                              // reads folded into it
-	RSSI    state.Decimal `v:"rssi_dbm"`                           // the strongest; 0: not reported
+	RSSI    state.Decimal `v:"rssi_dbm"`                           // of the first; 0: not reported
 	Gone    bool          `v:"gone" since:"feature.TagDepartures"` // the last of them says that the tag has left the antenna
+
+	// Peak is the strongest signal, if that was not the first. Shelves must not use it: they skip an epoch's repeats,
+	// so their state would depend on which reads share a record.
+	Peak state.Decimal `v:"peak_dbm" since:"feature.ExitEvidence" rare:"true"`
 }
+
+// StrongestRSSI returns the strongest signal of the reads, or 0 if none was reported.
+func (r *EpochRead) StrongestRSSI() state.Decimal { return cmp.Or(r.Peak, r.RSSI) }
 
 // Tag names a tag and what it is attached to, as far as that is known.
 type Tag struct {

@@ -6870,15 +6870,24 @@ func (x *EpochRead) Visit(v state.Visitor) {
 		if e.Level() >= feature.TagDepartures {
 			e.End(e.Fields(1).Bool(x.Gone))
 		}
+		if e.Level() >= feature.ExitEvidence && (x.Peak != 0) {
+			e.End(e.Fields(1).Int(int64(x.Peak)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.EPC).Int(&x.Antenna).Int(&x.Epoch).Int(&x.Count).Int((*int64)(&x.RSSI))
 		if d.Level() >= feature.TagDepartures {
 			d.Fields(1).Bool(&x.Gone)
 		}
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Peak))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(41 + len(x.EPC))
 		if b.Level() >= feature.TagDepartures {
 			b.Add(1)
+		}
+		if b.Level() >= feature.ExitEvidence && (x.Peak != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.String("epc", &x.EPC)
@@ -6888,6 +6897,9 @@ func (x *EpochRead) Visit(v state.Visitor) {
 		v.Decimal("rssi_dbm", &x.RSSI)
 		if v.Level() >= feature.TagDepartures {
 			v.Bool("gone", &x.Gone)
+		}
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Peak != 0) {
+			v.Decimal("peak_dbm", &x.Peak)
 		}
 	}
 }

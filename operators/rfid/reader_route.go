@@ -127,7 +127,7 @@ func measureSignal(c operators.Context, r *event.EpochRead) event.Signal {
 	if c.Level() < feature.ExitEvidence {
 		return event.Signal{}
 	}
-	return event.NewSignal(r.RSSI, r.Count)
+	return event.NewSignal(r.StrongestRSSI(), r.Count)
 }
 
 func newSighted(tag event.Tag, a *event.Reader, at state.Time) *event.TagSighted {

@@ -18,11 +18,11 @@ import (
 // tagFold turns the reads of a record into sets of (tag, antenna, epoch), one for each origin.
 // It never spans records: where a fetch or an entry ends, and who leads, must not show in the log.
 //
-// The simple way would be to make an event for each read. The fold must lose nothing that the stages
-// need, so it keeps these invariants:
+// The simple way would be to make an event for each read. The fold must leave the stages with the same
+// result, so it keeps these invariants:
 //
 //   - The reads of one origin are in the order of their epochs, and within an epoch in that of the record.
-//   - Of repeats in an epoch the first is kept, with the strongest signal, and the others are counted at it.
+//   - Of repeats in an epoch the first is kept, and the others are counted at it. A stronger signal is its peak.
 //   - A report that is sent again gets the same ids, if its reads have times.
 //
 // For speed, nothing is merged while the report is walked. A read is a few numbers in reads, and its tag a
@@ -158,8 +158,9 @@ func (f *tagFold) hashReads() uint64 {
 	return xxhash.Sum64(f.tags)
 }
 
-// mergeReads counts each repeat at the first read of its tag, antenna and epoch. That read keeps its turn, since
-// stages skip repeats. It gets the strongest signal among them, because exits judge a tag by its peak.
+// mergeReads counts each repeat at the first read of its tag, antenna and epoch. That read keeps its
+// turn and its strength: shelves skip repeats, so they see the same as if each read had its own record.
+// Exits and count sessions judge a tag by its strongest read, which is kept beside the first.
 func (f *tagFold) mergeReads(envelope operators.Event) (events []operators.Event) {
 	if !slices.IsSortedFunc(f.reads, compareReads) {
 		slices.SortStableFunc(f.reads, compareReads)
@@ -186,8 +187,9 @@ func (f *tagFold) mergeReads(envelope operators.Event) (events []operators.Event
 		}
 		merged := &first.set.Reads[first.index]
 		merged.Count, merged.Gone = min(merged.Count+r.count, wire.MaxInteger), r.gone
-		if r.rssi != 0 && (merged.RSSI == 0 || r.rssi > merged.RSSI) { // 0 is not reported
-			merged.RSSI = r.rssi
+		strongest := merged.StrongestRSSI()
+		if r.rssi != 0 && (strongest == 0 || r.rssi > strongest) { // 0 is not reported
+			merged.Peak = r.rssi
 		}
 		first.set.Folded++
 	}

@@ -57,11 +57,11 @@ func TestLargeReportIsSplit(t *testing.T) {
 	}
 }
 
-func TestRepeatsKeepStrongestSignal(t *testing.T) {
+func TestRepeatsKeepFirstAndStrongestSignal(t *testing.T) {
 	for strengths, want := range map[string]string{
-		"-70,-50,-60":  "r AB@1:0×3 -50",
+		"-70,-50,-60":  "r AB@1:0×3 -70 peak -50",
 		"-60,null,-70": "r AB@1:0×3 -60",
-		"null,-70,0":   "r AB@1:0×3 -70",
+		"null,-70,0":   "r AB@1:0×3 0 peak -70",
 	} {
 		r := connectors.RawRecord{Key: []byte("r"), Value: []byte(`{"epc":"AB","rssi":[` + strengths + `]}`)}
 		if events, _ := wiretest.Collect(newDecoder(), r); describeReads(events) != want {

@@ -32,6 +32,9 @@ func describeReads(events []operators.Event) string {
 			words = append(words, strings.TrimRight(set.Reader+"/"+set.Session+"/"+set.Zone, "/"))
 			for _, r := range set.Reads {
 				words = append(words, fmt.Sprintf("%s@%d:%d×%d %s", r.EPC, r.Antenna, r.Epoch, r.Count, notation.AppendNumber(nil, r.RSSI)))
+				if r.Peak != 0 {
+					words = append(words, "peak", string(notation.AppendNumber(nil, r.Peak)))
+				}
 				if r.Gone {
 					words = append(words, "gone")
 				}

@@ -21,7 +21,7 @@ var ReadersReports = []struct{ Name, Body, Want string }{
 		{"timestamp":
 		{"hostname":"r700","eventType":"inventoryStatus","inventoryStatusEvent":{"inventoryStatus":"idle"}}
 		{"hostname":"r700","tagInventoryEvent":{"epc":"MDQle/cZTkAAABqF","antennaPort":2,"peakRssiCdbm":-6000,"lastSeenTime":"2026-11-21T09:00:03Z"}}`,
-		"malformed_json r700 TAG@2:t3×2 -60 ignored"},
+		"malformed_json r700 TAG@2:t3×2 -73.5 peak -60 ignored"},
 	{"Speedway JSON", `{"reader_name":"sw","mac_address":"00:16:25:10:EF:18","tag_reads":[{"epc":"********","isHeartBeat":true},
 		{"antennaPort":4,"epc":"TAG","firstSeenTimestamp":1795251604519542,"peakRssi":-44,"isHeartBeat":false}]}`, "sw TAG@4:t4×1 -44 ignored"},
 	{"Speedway form", `reader_name="sw"&line_ending=%0A&field_delim=;&field_names=antenna_port;epc;first_seen_timestamp;peak_rssi;tid` +
