@@ -77,6 +77,7 @@ func (f *folder) AddReport(enveloped bool) {
 		return
 	}
 	f.fold.mergeEnvelope(envelope)
+	f.values.hasEnvelopeTime = envelope.Time != 0 || envelope.Sent != 0
 	f.walkReport(0, &reportFields{})
 }
 

@@ -87,11 +87,12 @@ func (r *valueReader) checkOrigin(names sentOrigin) (o origin) {
 // might have named it, but has no such number, is told as ignored.
 func (r *valueReader) readAntenna(fields *reportFields) int64 {
 	if i := fields[meansAntenna]; i != 0 {
-		n, ok := parseAntenna(r.readText(i, "antenna"))
-		if !ok || n < 0 || n > wire.MaxInteger {
-			r.failField(wire.CodeIntegerInvalid, "antenna")
+		n, ok := parseAntenna(r.findOptionalText(i))
+		if ok && n >= 0 && n <= wire.MaxInteger {
+			return n
 		}
-		return n
+		r.dropAntenna(fields)
+		return 1
 	}
 	if reader, antenna := r.readPlace(fields); reader != nil && bytes.Equal(reader, r.readOrigin(fields)[0]) {
 		return antenna
@@ -105,6 +106,18 @@ func (r *valueReader) readAntenna(fields *reportFields) int64 {
 		r.record.TellUnknown(wire.TypeTagsRead, wire.ShownName(cmp.Or(string(r.doc.AppendName(nil, &r.doc.Nodes[i])), "antenna")))
 	}
 	return 1
+}
+
+// dropAntenna drops an unreadable antenna of a handheld, whose session or zone says where the tag is. It fails any
+// other read, because another antenna may have another zone or role.
+func (r *valueReader) dropAntenna(fields *reportFields) {
+	i := fields[meansAntenna]
+	if names := r.readOrigin(fields); len(names[1]) > 0 || len(names[2]) > 0 {
+		r.dropValue(i, valueAntenna)
+		return
+	}
+	r.readText(i, "antenna") // a wrong type or length is the more exact fault
+	r.failField(wire.CodeIntegerInvalid, "antenna")
 }
 
 func parseAntenna(text []byte) (int64, bool) {

@@ -16,11 +16,12 @@ import (
 
 // valueReader reads and checks the values of one read, and records its first fault.
 type valueReader struct {
-	record       wire.Record
-	doc          report
-	headerOrigin sentOrigin // for reads that name none
-	fault        wire.Fault
-	dropped      optionalValues // unreadable, but no fault
+	record          wire.Record
+	doc             report
+	headerOrigin    sentOrigin // for reads that name none
+	hasEnvelopeTime bool       // it stands in for a read's time even in a replay
+	fault           wire.Fault
+	dropped         optionalValues // unreadable, but no fault
 }
 
 func (r *valueReader) failField(code, field string) { r.failWithHint(code, field, "") }
@@ -52,10 +53,11 @@ const (
 	valueCount optionalValues = 1 << iota
 	valueStrength
 	valueTime
+	valueAntenna
 )
 
 // optionalNames has their names in our own format, by bit.
-var optionalNames = [...]string{"count", "rssi_dbm", "time"}
+var optionalNames = [...]string{"count", "rssi_dbm", "time", "antenna"}
 
 // findOptionalText is readText without a fault: what is no short string or number has no text.
 func (r *valueReader) findOptionalText(i uint32) []byte {
@@ -135,10 +137,10 @@ func (r *valueReader) readClock(fields *reportFields) state.Time {
 	return t
 }
 
-// dropTime drops an unreadable time. In a replay it fails the read instead, because the record was written long after
-// the read, and its time would move the replay clock.
+// dropTime drops an unreadable time. In a replay without an envelope's time it fails the read instead, because the
+// record was written long after the read, and the record's time would move the replay clock.
 func (r *valueReader) dropTime(i uint32, fault wire.Fault) {
-	if r.record.IsReplayed() {
+	if r.record.IsReplayed() && !r.hasEnvelopeTime {
 		r.failWithHint(fault.Code, fault.Field, notation.TimeHint(r.findOptionalText(i)))
 		return
 	}
