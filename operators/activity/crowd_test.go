@@ -149,9 +149,10 @@ func runCrowd(t *testing.T, level, seed uint64, p *phone, n int, draw func(*rand
 
 // store is a rig with two beacons, whose watermark is kept moving by other people's phones.
 type store struct {
-	t      *testing.T
-	rig    *operatortest.Rig
-	onFact func(device string, f *event.Fact)
+	t            *testing.T
+	rig          *operatortest.Rig
+	onFact       func(device string, f *event.Fact)
+	onDeadLetter func(code string) // by default it fails the test
 }
 
 func newStore(t *testing.T, level uint64) *store {
@@ -162,6 +163,7 @@ func newStore(t *testing.T, level uint64) *store {
 	}
 	rig.LetIdle()
 	s := &store{t: t, rig: rig}
+	s.onDeadLetter = func(code string) { t.Fatalf("dead letter %s", code) }
 	s.take(rig.Tell("beacon", &event.Beacon{Beacon: "B1/0/0", Location: "S1", Zone: "shoes"}, operatortest.Envelope{}))
 	s.take(rig.Tell("beacon", &event.Beacon{Beacon: "B2/0/0", Location: "S1", Zone: "hats"}, operatortest.Envelope{}))
 	s.take(rig.Step(state.Minute))
@@ -175,7 +177,7 @@ func (s *store) take(e *operatortest.Effects, err error) {
 	}
 	for _, r := range e.Records {
 		if d := operatortest.DeadLetterOf(r); d != nil {
-			s.t.Fatalf("dead letter %s", d.Code)
+			s.onDeadLetter(d.Code)
 		}
 		if r.Type == "person.told" {
 			told := r.Payload.Value.(*event.ActivityRecorded)

@@ -34,7 +34,8 @@ type Stay struct {
 	Zone   string     `v:"zone"`
 	InZone bool       `v:"in_zone"`
 
-	Closed state.Time `v:"closed" since:"feature.ScanPauses"` // readings up to this time belong to an ended visit
+	Last   state.Time `v:"last" since:"feature.ScanPauses"`   // newest reading of an ended visit
+	Closed state.Time `v:"closed" since:"feature.ScanPauses"` // readings up to this time would have extended it
 	Passed bool       `v:"passed" since:"feature.ScanPauses"` // it was a passer-by's, and does not count
 }
 
@@ -114,7 +115,7 @@ func (m *Detector) consumeSecond(at *site, heard []Reading, now state.Time, stay
 		m.judgeEntry(at, heard, now)
 	}
 	if m.Lacking > 0 {
-		m.Lacking = max(0, m.Lacking-countPoints(at.latestStrength(heard)))
+		m.confirmStay(at.latestStrength(heard), now)
 	}
 	if !wasConfirmed && m.isConfirmed() {
 		stays = append(stays, Stay{From: m.Entered}, Stay{From: m.Moved, Zone: m.Zone, InZone: true})
@@ -135,7 +136,9 @@ func (m *Detector) expire(at *site, stays []Stay) []Stay {
 		if m.isConfirmed() {
 			stays = m.leaveZone(m.lastNear(), stays)
 		}
-		stays = append(stays, Stay{From: m.Entered, Until: m.lastNear(), Closed: m.deadline(at), Passed: m.Lacking > 0})
+		stays = append(stays, Stay{
+			From: m.Entered, Until: m.lastNear(), Last: m.Last, Closed: m.deadline(at), Passed: m.Lacking > 0,
+		})
 	}
 	*m = Detector{}
 	return stays

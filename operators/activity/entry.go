@@ -9,21 +9,31 @@ import "anabranch.dev/state"
 // sum of scaled strengths (0 at the exit threshold, 1 at entry), so old evidence is soon outweighed.
 
 const (
-	// A reading weighs for an entry if it is nearer to the entry threshold than to the exit threshold.
-	neutralStrength = state.One / 2
-	maxStep         = state.One // so that one reflection, or one body in the way, decides nothing
-	entryWeight     = confirmReadings * (state.One - neutralStrength)
+	// A reading weighs for an entry by how far it exceeds the entry threshold. With a lower one, a steady signal from
+	// the bus stop outside would add up to a visit.
+	neutralStrength = state.One
+	maxStep         = state.One                         // so that one reflection, or one body in the way, decides nothing
+	entryWeight     = confirmReadings * (state.One / 3) // typically 2 dB in each scan
 	maxWeight       = 2 * state.One
 	minWeight       = -3 * state.One / 2
 )
 
 // A few seconds above the entry threshold announce an arrival, but noise gives those to many passers-by too. The
-// stay counts only when it has collected enough points.
+// stay counts only when it has collected enough points, or has lasted long.
 const (
-	clearStrength = 2 * state.One // typically 6 dB above the entry threshold
-	clearPoints   = 3
-	neededPoints  = confirmReadings * clearPoints
+	clearStrength  = 2 * state.One // typically 6 dB above the entry threshold
+	clearPoints    = 3
+	neededPoints   = confirmReadings * clearPoints
+	confirmingTime = 2 * state.Minute // nobody passes by for so long, however weak the signal
 )
+
+// confirmStay notes the evidence of the newest second for a stay that does not count yet.
+func (m *Detector) confirmStay(strength state.Decimal, now state.Time) {
+	m.Lacking = max(0, m.Lacking-countPoints(strength))
+	if m.State == stateInside && now-m.Entered >= confirmingTime {
+		m.Lacking = 0
+	}
+}
 
 func countPoints(strength state.Decimal) int64 {
 	switch {
@@ -37,8 +47,9 @@ func countPoints(strength state.Decimal) int64 {
 
 // judgeEntry takes the newest second of a device that is not present.
 func (m *Detector) judgeEntry(at *site, heard []Reading, now state.Time) {
-	m.weighEntry(at.latestStrength(heard), now)
-	byScans := m.Scans >= confirmReadings && m.Weight >= entryWeight
+	strength := at.latestStrength(heard)
+	m.weighEntry(strength, now)
+	byScans := m.hasEnteredByScans(strength)
 	if m.State == stateOutside && !byScans {
 		if at.reachesStrength(heard, state.One) {
 			m.State, m.Since, m.Hits, m.Scores = stateEntering, now, 1, nil
@@ -50,7 +61,7 @@ func (m *Detector) judgeEntry(at *site, heard []Reading, now state.Time) {
 	zone := m.chooseZone(at, heard, ranges)
 	m.Hits++
 	switch {
-	case byScans: // nobody passes by for three scans
+	case byScans: // nobody passes by for so many scans
 		m.Lacking = 0
 		m.beginStay(m.Entered, zone)
 	case !at.staysAboveExit(heard, ranges):
@@ -58,6 +69,14 @@ func (m *Detector) judgeEntry(at *site, heard []Reading, now state.Time) {
 	case m.Hits >= confirmReadings:
 		m.beginStay(m.Since, zone)
 	}
+}
+
+// hasEnteredByScans reports whether the weight shows an entry: after three fair scans, or after two clear ones.
+func (m *Detector) hasEnteredByScans(strength state.Decimal) bool {
+	if m.Scans >= confirmReadings {
+		return m.Weight >= entryWeight
+	}
+	return m.Scans == 2 && m.Weight == maxWeight && strength >= clearStrength
 }
 
 func (m *Detector) weighEntry(strength state.Decimal, now state.Time) {

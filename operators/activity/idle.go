@@ -15,14 +15,16 @@ func (tx *txn) closeTrack(row string, t *Track) (wait state.Time) {
 		at.survey = tx.findSurvey(t)
 		return tx.closeLegacyTrack(row, t, at)
 	}
+	lead := t.clockLead() // the watermark follows the other devices' clocks
 	hasReadings := t.lastHeard() > m.Last
 	if hasReadings {
-		if wait = SpanWait(c, t.lastHeard()+state.Second, t.Heard, maxDisorder); wait > 0 {
+		if wait = SpanWait(c, t.lastHeard()+state.Second-lead, t.Heard, maxDisorder); wait > 0 {
 			return tx.watchTrack(row, t, at, wait)
 		}
 		tx.flushTrack(t, at)
 	}
-	if wait = max(SpanWait(c, m.deadline(at), t.Heard, state.Second), t.awaitUpload(c, at)); wait > 0 {
+	wait = max(SpanWait(c, m.deadline(at)-lead, t.Heard, state.Second), t.awaitUpload(c, at))
+	if wait > 0 {
 		if hasReadings {
 			tx.emitDoubt(t)
 			tx.o.tracks.Set(c, row, *t)

@@ -21,8 +21,10 @@ const (
 	// settlingTime is how long a new scan gets to hear all beacons, before it may change the zone.
 	settlingTime = 2 * state.Second
 
-	maxUploadDelay = 10 * state.Minute // older pings are a replay
+	maxUploadDelay = 10 * state.Minute // older batches are a replay
 	uploadSlack    = 10 * state.Second // uploads are not exactly regular
+	// maxNewestAge is how old the newest ping of a batch may be, without a sign that the phone's clock is slow.
+	maxNewestAge = state.Minute
 )
 
 // followScan notes a second with a measured reading, which begins a new scan if it follows a pause.
@@ -57,24 +59,45 @@ func (m *Detector) deadline(at *site) state.Time {
 	return near + min(at.minSilence+2*m.Pause, at.maxSilence)
 }
 
-// noteDelay learns from a ping how long the device holds its pings back.
-func (t *Track) noteDelay(c operators.Context) {
-	t.Delay = max(t.Delay, min(c.LogTime()-c.EventTime(), maxUploadDelay))
+// noteDelay learns from a ping how long the device holds its pings back. The least delay comes from a wrong
+// clock or a slow gateway, and the rest from batching.
+func (t *Track) noteDelay(c operators.Context, isFirst bool) {
+	delay := c.LogTime() - c.EventTime()
+	if isFirst {
+		t.Delay, t.LeastDelay = delay, delay
+	}
+	t.Delay, t.LeastDelay = max(t.Delay, delay), min(t.LeastDelay, delay)
 }
 
+// clockLead returns how far the device's clock is ahead at least.
+func (t *Track) clockLead() state.Time { return max(0, -t.LeastDelay) }
+
+// clockLag returns what to add to the time of a ping for the log time at which the device could first have sent it.
+func (t *Track) clockLag() state.Time { return max(0, t.LeastDelay-maxNewestAge) - t.clockLead() }
+
 // isPrompt reports whether the device's pings have all arrived in time for the watermark.
-func (t *Track) isPrompt() bool { return t.Delay <= maxDisorder }
+func (t *Track) isPrompt() bool { return t.Delay+t.clockLead() <= maxDisorder }
+
+// isReplayed reports whether the pings are old, and have come faster than they were heard.
+func (t *Track) isReplayed() bool {
+	return t.LeastDelay > maxUploadDelay && t.Delay-t.LeastDelay > SpanGrace
+}
 
 // awaitUpload returns how long the device's next batch may still take, or 0. Other devices move the watermark, so it
 // says nothing about such a batch.
 func (t *Track) awaitUpload(c operators.Context, at *site) state.Time {
 	m := &t.Detector
 	deadline, near := m.deadline(at), m.lastNear()
-	if t.isPrompt() || t.Heard > deadline { // a batch that was sent after the deadline has covered the whole silence
+	if t.isPrompt() || t.isReplayed() {
 		return 0
 	}
+	sent := t.Heard - t.clockLag() // of the last batch, on the device's clock
+	if sent > deadline {           // that batch has covered the whole silence
+		return 0
+	}
+	delay := min(t.Delay, t.clockLag()+maxUploadDelay)
 	// Wait for all readings up to the deadline, if the end is then still known in time. Always wait for the next scan.
-	allReadings := min(deadline+t.Delay, near+at.maxSilence)
-	nextScan := min(near+m.Pause, t.Heard) + t.Delay
+	allReadings := min(deadline+delay, near+at.maxSilence+t.clockLag())
+	nextScan := min(near+m.Pause, sent) + delay
 	return max(0, max(allReadings, nextScan)+uploadSlack-c.LogTime())
 }

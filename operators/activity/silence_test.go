@@ -114,6 +114,14 @@ func uploaded(period int, pings []pingAt) []pingAt {
 	return pings
 }
 
+// delayed is for a phone whose clock is slow, or a gateway that forwards late. Negative seconds are a fast clock.
+func delayed(seconds int, pings []pingAt) []pingAt {
+	for i := range pings {
+		pings[i].comes += seconds
+	}
+	return pings
+}
+
 func reversed(pings []pingAt) []pingAt {
 	slices.Reverse(pings)
 	return pings
@@ -151,11 +159,37 @@ func TestSilenceAndUnknownStrengths(t *testing.T) {
 			"[visit.started 0 at 120 visit.ended 0-480 at 753]"},
 		{"uploads every five minutes", uploaded(300, every(1, 0, 899, -60)),
 			"[visit.started 0 at 300 visit.ended 0-899 at 1210]"},
-		{"passing twice", join(every(1, 0, 1, -58), every(1, 60, 61, -58)), "[]"},
+		{"passing twice", join(every(1, 0, 1, -68), every(1, 60, 61, -68)), "[]"},
+		{"two clear pings", every(60, 0, 60, -45),
+			"[visit.started 0 at 60 visit.ended 0-60 at 333]"},
+		{"one clear ping and a fair one", join(every(1, 0, 0, -45), every(1, 60, 60, -66)), "[]"},
+		{"at the bus stop, 10 s in 30", inScans(every(1, 0, 600, -72)), "[]"},
+		{"at the bus stop, one ping a minute", every(60, 0, 900, -72), "[]"},
+		{"a long stay in a far corner", join(every(1, 0, 4, -68), every(1, 5, 1200, -73)),
+			"[visit.started 0 at 2 visit.ended 0-1200 at 1395]"},
+		{"a visit in the batch after a pass",
+			join(every(1, 0, 4, -68), uploaded(300, every(1, 5, 245, -55))),
+			"[visit.started 0 at 2 visit.withdrawn 0-0 at 277 visit.started 5 at 300 visit.ended 5-245 at 551]"},
+		{"a visit and the pass before it, sent again", join(every(1, 0, 0, -90), every(1, 1, 5, -68),
+			uploaded(301, every(1, 60, 300, -55)),
+			uploaded(2000, join(every(1, 0, 0, -90), every(1, 1, 5, -68), every(1, 60, 300, -55)))),
+			"[visit.started 60 at 301 visit.ended 60-300 at 570 " +
+				"visit.started 1 at 2000 visit.withdrawn 1-1 at 2030]"},
+		{"the rest of a visit that has ended",
+			join(every(1, 0, 4, -55), uploaded(300, every(60, 5, 245, -55))),
+			"[visit.started 0 at 2 visit.ended 0-4 at 277 late late late late late]"},
+		{"five minutes late, with a pause", delayed(300, join(every(1, 0, 200, -60), every(1, 320, 400, -60))),
+			"[visit.started 0 at 302 visit.ended 0-400 at 910]"},
+		{"an hour late, one ping a minute", delayed(3600, every(60, 0, 240, -60)),
+			"[visit.started 0 at 3660 visit.ended 0-240 at 4050]"},
+		{"two minutes early", delayed(-120, every(1, 120, 320, -60)),
+			"[visit.started 120 at 2 visit.ended 120-320 at 395]"},
+		{"a replay", uploaded(3600, every(1, 0, 200, -60)),
+			"[visit.started 0 at 3600 visit.ended 0-200 at 3630]"},
 		{"passing three times, far away between", join(every(60, 0, 120, -58), every(60, 30, 90, -88)), "[]"},
 		{"barely strong enough", every(1, 0, 7, -68), "[visit.started 0 at 2 visit.withdrawn 0-0 at 280]"},
 		{"lucky readings next door", join(every(20, 0, 100, -60), every(40, 120, 600, -84), every(40, 180, 600, -74)),
-			"[visit.started 0 at 40 visit.ended 0-100 at 400]"},
+			"[visit.started 0 at 20 visit.ended 0-100 at 400]"},
 		{"unknown strengths begin nothing",
 			join(every(1, 0, 1, -50), every(1, 2, 100, 0), every(1, 101, 200, 127)), "[]"},
 		{"unknown strengths keep a visit and its zone",
@@ -178,6 +212,7 @@ func TestSilenceAndUnknownStrengths(t *testing.T) {
 					got = append(got, fmt.Sprintf("%s %s at %d", f.Kind, times, second(s.rig.Now())))
 				}
 			}
+			s.onDeadLetter = func(code string) { got = append(got, code) }
 			slices.SortStableFunc(c.pings, func(a, b pingAt) int { return a.comes - b.comes })
 			for _, p := range c.pings {
 				s.waitUntil(start + state.Time(p.comes)*state.Second)

@@ -21,8 +21,9 @@ type Track struct {
 	Announced state.Time `v:"told"`  // time of the reported arrival, or 0
 	Heard     state.Time `v:"heard"` // log time of the newest reading
 
-	Delay   state.Time `v:"delay" since:"feature.ScanPauses"`   // longest time that a reading took to arrive
-	Doubted state.Time `v:"doubted" since:"feature.ScanPauses"` // start of the stay that [KindVisitDoubted] was sent for
+	Delay      state.Time `v:"delay" since:"feature.ScanPauses"`       // longest time that a reading took to arrive
+	LeastDelay state.Time `v:"least_delay" since:"feature.ScanPauses"` // shortest such time; below 0 for a fast clock
+	Doubted    state.Time `v:"doubted" since:"feature.ScanPauses"`     // start of the stay that [KindVisitDoubted] was sent for
 }
 
 // Beacon is a copy of a beacon's reference data from when it was first heard.
@@ -48,7 +49,7 @@ const (
 // MostBytes implements [operators.Sized].
 func (t *Track) MostBytes() int {
 	const number, header = state.MaxNumberBytes, state.MaxHeaderBytes
-	n := 320 + len(t.Place) + len(t.Detector.Zone)
+	n := 256 + len(t.Place) + len(t.Detector.Zone)
 	n += len(t.Readings)*(header+3*number) + len(t.Detector.Scores)*(header+number)
 	for i := range t.Beacons {
 		n += 3*header + 2*number + len(t.Beacons[i].Row) + len(t.Beacons[i].Zone)

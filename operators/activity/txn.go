@@ -24,6 +24,7 @@ func (tx *txn) isStaff() bool { return reference.IsStaff(tx.c, tx.o.StaffIndex, 
 const (
 	repeated = iota // it changes nothing
 	late            // it could have changed a final result
+	afterEnd        // it would have extended a visit that has ended
 	applied
 )
 
@@ -39,6 +40,8 @@ func (tx *txn) recordReading(t *Track, b *knownBeacon, p *beaconPlace, rssi stat
 		return applied
 	} else if tx.isRepeatedReading(row, at) {
 		return repeated
+	} else if tx.continuesCountedStay(row, at) {
+		return afterEnd
 	}
 	r := Reading{At: at, Beacon: t.addBeacon(b.row, b.Beacon), RSSI: rssi}
 	if r.Beacon < 0 {
@@ -55,7 +58,7 @@ func (tx *txn) recordReading(t *Track, b *knownBeacon, p *beaconPlace, rssi stat
 	t.Heard = c.LogTime()
 	place := t.newSite(p.survey, c.Level())
 	if !place.legacy {
-		t.noteDelay(c)
+		t.noteDelay(c, !known)
 	}
 	// An older reading makes no other reading final. It may belong to a batch that begins with the newest.
 	if at == t.lastHeard() || len(t.Readings) > maxReadings || place.legacy {
@@ -104,17 +107,27 @@ func (tx *txn) isNearKnownStay(row string, t *Track, at, silence state.Time) boo
 	}
 	past, _ := tx.o.stays.Get(tx.c, row)
 	return slices.ContainsFunc(past.Stays, func(s Stay) bool {
+		if s.Passed { // a strong reading after it could have made it a visit
+			return at >= s.From-smoothingWindow && at <= s.Last
+		}
 		return at >= s.From-before && at <= s.Until+silence
 	})
 }
 
 // isRepeatedReading reports whether a reading lies in a past stay and can be ignored. The last readings
-// of a stay without [Stay.Closed] can't: later ones are smoothed with them.
+// of a stay without [Stay.Last] can't: later ones are smoothed with them.
 func (tx *txn) isRepeatedReading(row string, at state.Time) bool {
 	past, _ := tx.o.stays.Get(tx.c, row)
 	return slices.ContainsFunc(past.Stays, func(s Stay) bool {
-		return at >= s.From && at <= max(s.Until-smoothingWindow, s.Closed)
+		return at >= s.From && at <= max(s.Until-smoothingWindow, s.Last)
 	})
+}
+
+// continuesCountedStay reports whether a new reading would have extended a visit that has ended. It must not begin
+// another. After a pass it may, because nothing was counted.
+func (tx *txn) continuesCountedStay(row string, at state.Time) bool {
+	past, _ := tx.o.stays.Get(tx.c, row)
+	return slices.ContainsFunc(past.Stays, func(s Stay) bool { return !s.Passed && at > s.Last && at <= s.Closed })
 }
 
 // isRepeatedStay reports whether a stay is a past one whose pings came again. It can seem to
@@ -124,7 +137,17 @@ func (tx *txn) isRepeatedStay(t *Track, from, until state.Time) bool {
 		return false
 	}
 	past, _ := tx.o.stays.Get(tx.c, placeRow(t.District, t.Place))
-	return slices.ContainsFunc(past.Stays, func(s Stay) bool { return from >= s.From-smoothingWindow && until <= s.Until+exitDelay })
+	return slices.ContainsFunc(past.Stays, func(s Stay) bool {
+		beginsInside := from >= s.From-smoothingWindow
+		switch {
+		case s.Last == 0: // stored by an earlier level
+			return beginsInside && until <= s.Until+exitDelay
+		case s.Passed:
+			return beginsInside && until <= s.Last
+		}
+		// If a pass before the visit is sent again with it, the two seem to be one longer visit.
+		return (beginsInside || until >= s.From) && until <= s.Last
+	})
 }
 
 // emitStays emits the facts of final stays.

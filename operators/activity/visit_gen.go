@@ -304,17 +304,17 @@ func (x *Stay) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Int(int64(x.From)).Int(int64(x.Until)).String(x.Zone).Bool(x.InZone))
 		if e.Level() >= feature.ScanPauses {
-			e.End(e.Fields(2).Int(int64(x.Closed)).Bool(x.Passed))
+			e.End(e.Fields(3).Int(int64(x.Last)).Int(int64(x.Closed)).Bool(x.Passed))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).String(&x.Zone).Bool(&x.InZone)
 		if d.Level() >= feature.ScanPauses {
-			d.Fields(2).Int((*int64)(&x.Closed)).Bool(&x.Passed)
+			d.Fields(3).Int((*int64)(&x.Last)).Int((*int64)(&x.Closed)).Bool(&x.Passed)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(24 + len(x.Zone))
 		if b.Level() >= feature.ScanPauses {
-			b.Add(10)
+			b.Add(19)
 		}
 	} else {
 		v.Time("from", &x.From)
@@ -322,6 +322,7 @@ func (x *Stay) Visit(v state.Visitor) {
 		v.String("zone", &x.Zone)
 		v.Bool("in_zone", &x.InZone)
 		if v.Level() >= feature.ScanPauses {
+			v.Time("last", &x.Last)
 			v.Time("closed", &x.Closed)
 			v.Bool("passed", &x.Passed)
 		}
@@ -445,7 +446,7 @@ func (x *Track) Visit(v state.Visitor) {
 		e.End(e.Fields(7).Bool(x.District).String(x.Place).Structs(e, len(x.Beacons), func(i int) state.Visitable { return &x.Beacons[i] }).
 			Structs(e, len(x.Readings), func(i int) state.Visitable { return &x.Readings[i] }).Struct(e, &x.Detector).Int(int64(x.Announced)).Int(int64(x.Heard)))
 		if e.Level() >= feature.ScanPauses {
-			e.End(e.Fields(2).Int(int64(x.Delay)).Int(int64(x.Doubted)))
+			e.End(e.Fields(3).Int(int64(x.Delay)).Int(int64(x.LeastDelay)).Int(int64(x.Doubted)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).Bool(&x.District).String(&x.Place)
@@ -454,13 +455,13 @@ func (x *Track) Visit(v state.Visitor) {
 		state.VisitStruct(v, "machine", &x.Detector)
 		d.Fields(2).Int((*int64)(&x.Announced)).Int((*int64)(&x.Heard))
 		if d.Level() >= feature.ScanPauses {
-			d.Fields(2).Int((*int64)(&x.Delay)).Int((*int64)(&x.Doubted))
+			d.Fields(3).Int((*int64)(&x.Delay)).Int((*int64)(&x.LeastDelay)).Int((*int64)(&x.Doubted))
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(39+len(x.Place)).AddStructs(len(x.Beacons), func(i int) state.Visitable { return &x.Beacons[i] }).
 			AddStructs(len(x.Readings), func(i int) state.Visitable { return &x.Readings[i] }).AddStruct(true, &x.Detector)
 		if b.Level() >= feature.ScanPauses {
-			b.Add(18)
+			b.Add(27)
 		}
 	} else {
 		v.Bool("district", &x.District)
@@ -472,6 +473,7 @@ func (x *Track) Visit(v state.Visitor) {
 		v.Time("heard", &x.Heard)
 		if v.Level() >= feature.ScanPauses {
 			v.Time("delay", &x.Delay)
+			v.Time("least_delay", &x.LeastDelay)
 			v.Time("doubted", &x.Doubted)
 		}
 	}
