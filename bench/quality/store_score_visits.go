@@ -49,6 +49,8 @@ func scoreVisits(h *storeHistory, o *observations) *visitScore {
 // judgeStay returns the kind of mistake, if any. Each end counts one visit.
 func judgeStay(s *stay, ends []time.Duration) string {
 	switch {
+	case s.lingers && len(ends) > 0:
+		return "Lingering passer-by counted"
 	case s.isPasserBy && len(ends) > 0:
 		return "Passer-by counted"
 	case s.isPasserBy:
