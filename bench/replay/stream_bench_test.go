@@ -16,7 +16,7 @@ import (
 // beacons and readers.
 var streamLoads = []eventLoad{
 	streamLoad("click", retail.TopicClicks, 25, visitors+60_000, newClicks),
-	streamLoad("ping", retail.TopicBeacons, devicesInStores, 2*staySeconds*devicesInStores, newPings),
+	streamLoad("ping", retail.TopicBeacons, devicesInStores, pingWarmupSeconds*devicesInStores, newPings),
 	streamLoad("count", retail.TopicStock, 1000, 2*shopSKUs*shopPlaces, newCounts),
 	streamLoad("sale", retail.TopicSales, 20, 60_000, newSales),
 	streamLoad("credited", retail.TopicSales, 20, 60_000, newSales).withCredit(),
@@ -112,6 +112,8 @@ func clickOf(visitor, sku int) *event.Click {
 const (
 	devicesInStores = 500
 	staySeconds     = 60
+	// A visit ends almost five minutes after its last ping. Until then, the load would lack the work of ending visits.
+	pingWarmupSeconds = staySeconds + 300
 )
 
 // newPings has each device ping once a second. It stays a minute and passes three zones; then another comes.
