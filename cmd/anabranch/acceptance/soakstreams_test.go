@@ -78,10 +78,20 @@ func (s *soak) checkStreams() {
 		return nil
 	})
 	s.checkTags()
+	s.awaitFirstVisitEnd()
 	for i, came := range s.load.shoppers {
 		s.checkShopper(i, time.Since(came) > visitEndsWithin)
 	}
 	s.t.Logf("%d shoppers on all streams; records without a double: %v", n, s.published.records)
+}
+
+// awaitFirstVisitEnd lets even a short soak check the end of one visit.
+func (s *soak) awaitFirstVisitEnd() {
+	s.t.Helper()
+	usual := s.patience
+	s.patience += max(0, visitEndsWithin-time.Since(s.load.shoppers[0]))
+	s.checkShopper(0, true)
+	s.patience = usual
 }
 
 // checkOnHand asks the API and the topic of stock levels about an SKU that only the kiosk has.
