@@ -122,7 +122,22 @@ type CountRated struct {
 	Missed   int64      `v:"missed"`
 	Sessions int64      `v:"sessions"`
 	Time     state.Time `v:"time"`     // the end of the latest session
-	Doubtful []string   `v:"doubtful"` // the zones in which that session missed unusually many tags
+
+	Zones  []string    `v:"zones"`  // of a session, whose Doubts replace those of these zones; empty: the whole location
+	Doubts []ZoneDoubt `v:"doubts"` // oldest first
+}
+
+// ZoneDoubt is a zone in which the latest sessions that included it have missed unusually many tags.
+type ZoneDoubt struct {
+	Zone     string     `v:"zone"`     // empty: the zones without a doubt of their own, taken together
+	Sessions int64      `v:"sessions"` // in a row that have missed the same items
+	IsUnread bool       `v:"unread"`   // they have missed most units
+	Sample   []ItemHash `v:"sample"`   // the lowest hashes of the wholly unread items, in order
+}
+
+// ItemHash stands for an SKU in a sample.
+type ItemHash struct {
+	Hash uint64 `v:"hash"`
 }
 
 // AlertCountIncomplete is the kind of stock alert for a count session that has not covered its scope.

@@ -7626,18 +7626,49 @@ func (x *ZoneReads) Visit(v state.Visitor) {
 
 func (x *CountRated) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).Int(x.Expected).Int(x.Missed).Int(x.Sessions).Int(int64(x.Time)).Strings(e, x.Doubtful))
+		e.End(e.Fields(6).Int(x.Expected).Int(x.Missed).Int(x.Sessions).Int(int64(x.Time)).Strings(e, x.Zones).
+			Structs(e, len(x.Doubts), func(i int) state.Visitable { return &x.Doubts[i] }))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).Int(&x.Expected).Int(&x.Missed).Int(&x.Sessions).Int((*int64)(&x.Time))
-		state.VisitStrings(v, "doubtful", &x.Doubtful)
+		state.VisitStrings(v, "zones", &x.Zones)
+		state.VisitStructs(v, "doubts", &x.Doubts)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(41).AddStrings(x.Doubtful)
+		b.Add(46).AddStrings(x.Zones).AddStructs(len(x.Doubts), func(i int) state.Visitable { return &x.Doubts[i] })
 	} else {
 		v.Int("expected", &x.Expected)
 		v.Int("missed", &x.Missed)
 		v.Int("sessions", &x.Sessions)
 		v.Time("time", &x.Time)
-		state.VisitStrings(v, "doubtful", &x.Doubtful)
+		state.VisitStrings(v, "zones", &x.Zones)
+		state.VisitStructs(v, "doubts", &x.Doubts)
+	}
+}
+
+func (x *ZoneDoubt) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Zone).Int(x.Sessions).Bool(x.IsUnread).Structs(e, len(x.Sample), func(i int) state.Visitable { return &x.Sample[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Zone).Int(&x.Sessions).Bool(&x.IsUnread)
+		state.VisitStructs(v, "sample", &x.Sample)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20+len(x.Zone)).AddStructs(len(x.Sample), func(i int) state.Visitable { return &x.Sample[i] })
+	} else {
+		v.String("zone", &x.Zone)
+		v.Int("sessions", &x.Sessions)
+		v.Bool("unread", &x.IsUnread)
+		state.VisitStructs(v, "sample", &x.Sample)
+	}
+}
+
+func (x *ItemHash) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Uint(x.Hash))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Uint(&x.Hash)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Uint("hash", &x.Hash)
 	}
 }
 

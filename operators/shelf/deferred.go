@@ -17,7 +17,7 @@ func (o *Session) noteAnswer(c operators.Context, e *event.ItemCompared) (isAwai
 	sku := e.Item.SKU
 	isFirst := o.answers.Stored(c, sku) == nil
 	if isFirst {
-		o.addReads(c, e.Reads)
+		o.addReads(c, sku, e.Reads)
 	}
 	isSecond := o.asked.HasRows(c) && o.asked.Stored(c, sku) != nil && e.Deferred == nil
 	if isSecond {
@@ -57,10 +57,11 @@ func (o *Session) askAgain(c operators.Context, _ string) (operators.Progress, e
 	for i := range page {
 		count := &page[i].Count
 		o.deferred.Delete(c, count.SKU)
-		if count.MissRate = o.findMissRate(c, &s, &r, page[i].Reads); count.MissRate == 0 {
+		if o.mayHaveSkipped(c, &s, page[i].Reads) {
 			s.Unjudged++
 			continue
 		}
+		count.MissRate = o.findMissRate(c, &r, page[i].Reads)
 		o.asked.Set(c, count.SKU, Mark{Since: c.LogTime()})
 		o.AskAgain.Emit(c, count.SKU, count)
 	}

@@ -8,7 +8,8 @@
 // goes through its index so that unseen SKUs hear of the count too. [Census] fills the indexes with
 // stock that was stored before they existed. All three work in steps of bounded size.
 //
-// From the SKUs' answers a session estimates its read rate, and finds the zones that it has skipped (rating.go).
+// From the SKUs' answers a session estimates its read rate (rating.go), and finds the zones that it has skipped
+// (doubt.go).
 //
 // Start at [Operator], then session.go.
 package shelf

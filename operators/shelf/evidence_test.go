@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/cockroachdb/datadriven"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/gate"
@@ -24,6 +26,7 @@ type countedStore struct {
 	*store
 	units    []int // that are really there, by item
 	sessions int
+	floorOf  func(item int) int
 	random   *rand.Rand
 }
 
@@ -31,6 +34,7 @@ func nameItem(item int) string { return fmt.Sprint("item-", item) }
 
 func openCountedStore(t *testing.T, items, units int) *countedStore {
 	s := &countedStore{store: newStore(t, 2), random: rand.New(rand.NewPCG(1, 2))}
+	s.floorOf = func(item int) int { return item % len(floors) }
 	checkError(t, s.Rig.MarkNewCluster())
 	for item := range items {
 		s.sendEvent("product", &event.Product{SKU: nameItem(item), GTIN: makeGTIN(item), Category: "clothes"})
@@ -40,31 +44,45 @@ func openCountedStore(t *testing.T, items, units int) *countedStore {
 	return s
 }
 
-// countDaily counts the whole store a day later, and returns the session and its alerts. isRead decides about each tag.
-func (s *countedStore) countDaily(isRead func(item, serial int) bool) (*shelf.Count, string) {
+// countDaily counts a day later, and returns the session and its alerts. isRead decides about each tag.
+func (s *countedStore) countDaily(isRead func(item, serial int) bool, scope ...string) (*shelf.Count, string) {
 	zones := make([][]event.EpochRead, len(floors))
 	for item, units := range s.units {
 		for i, read := range makeReads(item, 1, units) {
 			if isRead(item, i+1) {
-				zones[item%len(floors)] = append(zones[item%len(floors)], read)
+				zones[s.floorOf(item)] = append(zones[s.floorOf(item)], read)
 			}
 		}
 	}
-	return s.sendCount(zones)
+	return s.sendCount(zones, scope...)
 }
 
-// sendCount takes the reads in each of the floors.
-func (s *countedStore) sendCount(zones [][]event.EpochRead) (*shelf.Count, string) {
-	s.sessions++
-	session := fmt.Sprint("C", s.sessions)
-	s.stepClock(state.Day)
-	s.sendEvent("count.started", &event.CountStarted{Session: session, Location: "M"})
+// sendCount takes the reads in each of the floors, and the session's zones.
+func (s *countedStore) sendCount(zones [][]event.EpochRead, scope ...string) (*shelf.Count, string) {
+	s.startCount(scope...)
 	for i, reads := range zones {
 		s.stepClock(state.Minute)
-		for batch := range slices.Chunk(reads, 100) {
-			s.sendEvent("tags.read", &event.TagsRead{Reader: "H", Session: session, Zone: floors[i], Reads: batch})
-		}
+		s.sendReads(floors[i], reads)
 	}
+	return s.endCount()
+}
+
+func (s *countedStore) nameSession() string { return fmt.Sprint("C", s.sessions) }
+
+func (s *countedStore) startCount(scope ...string) {
+	s.sessions++
+	s.stepClock(state.Day)
+	s.sendEvent("count.started", &event.CountStarted{Session: s.nameSession(), Location: "M", Zones: scope})
+}
+
+func (s *countedStore) sendReads(zone string, reads []event.EpochRead) {
+	for batch := range slices.Chunk(reads, 100) {
+		s.sendEvent("tags.read", &event.TagsRead{Reader: "H", Session: s.nameSession(), Zone: zone, Reads: batch})
+	}
+}
+
+func (s *countedStore) endCount() (*shelf.Count, string) {
+	session := s.nameSession()
 	s.sendEvent("count.ended", &event.CountEnded{Session: session})
 	alerts := s.stepClock(state.Hour)
 	count := &askStage[shelf.CountAnswer](s.store, stores.StageCount, "count", session, &shelf.Question{}).Count
@@ -90,6 +108,21 @@ func (s *countedStore) listWrongItems() (wrong []int) {
 		}
 	}
 	return wrong
+}
+
+func (s *countedStore) checkPromises(when string) {
+	s.t.Helper()
+	if wrong := s.listWrongItems(); len(wrong) > 0 {
+		s.t.Errorf("%s: items %v are wrong; want none", when, wrong)
+	}
+}
+
+// tellLines sends an event that is written as in a story.
+func (s *countedStore) tellLines(text string) string {
+	line, input, _ := strings.Cut(text, "\n")
+	cmd, args, err := datadriven.ParseLine(line)
+	checkError(s.t, err)
+	return s.runDirective(s.t, &datadriven.TestData{Cmd: cmd, CmdArgs: args, Input: input})
 }
 
 func TestMissedTagsAreStillPromised(t *testing.T) {

@@ -17,9 +17,13 @@ import (
 // ZoneRating is how well a session has read a zone. Its unnamed zone has the units whose place is not known.
 type ZoneRating struct {
 	Zone  string `v:"zone"`
-	Items int64  `v:"items"`
 	Short int64  `v:"short"` // items with a missed unit
-	Wiped int64  `v:"wiped"` // items with several units, all of which were missed
+
+	Pairs        int64            `v:"pairs"`         // items with two units
+	Deeper       int64            `v:"deeper"`        // items with more
+	WhollyUnread int64            `v:"wholly_unread"` // those of both kinds of which no unit was read
+	Sample       []event.ItemHash `v:"sample"`        // of WhollyUnread
+	Skipped      int64            `v:"skipped"`       // the units of all items of which none was read
 
 	All Misses `v:"all"`
 	// Usual leaves out the items that lack most of their units. Those say nothing about the read rate.
@@ -49,15 +53,12 @@ const (
 	// The rates lie within these bounds. No handheld is perfect, and beyond a half nothing can be concluded.
 	leastMissRate, mostMissRate = state.One / 1000, state.One / 2
 	// A session's rate is drawn towards the location's as if that rested on locationWeight units, and a zone's rate
-	// towards the session's likewise.
+	// towards that of the other zones likewise.
 	locationWeight, zoneWeight = 50, 100
 
-	// A zone is not covered if skippedItems are wholly unread there, or if most units of unreadItems are.
-	skippedItems, unreadItems = 3, 5
-	// A zone is doubtful if wipedItems, and a tenth of its items, are wholly unread. So it is if thinItems are short, and
-	// its miss rate is above thinMissRate and thinFactor times the location's.
-	wipedItems, thinItems, thinFactor = 6, 8, 3
-	thinMissRate                      = state.One / 5
+	// An item's units in a zone count as an item of their own if they are at least one in minorShare of its units. A few
+	// units beside many have often been moved, and then take the blame for the misses elsewhere.
+	minorShare = 5
 )
 
 func (m Misses) add(other Misses) Misses {
@@ -82,88 +83,115 @@ func findUsualMisses(r *event.ZoneReads) Misses {
 	return Misses{Expected: r.Expected, Missed: r.Missed}
 }
 
-func (z *ZoneRating) addItem(r *event.ZoneReads) {
-	z.Items++
+// addItem takes an SKU's reads in the zone. units are those of all its zones.
+func (z *ZoneRating) addItem(sku string, r *event.ZoneReads, units int64) {
+	z.All, z.Usual = z.All.add(Misses{Expected: r.Expected, Missed: r.Missed}), z.Usual.add(findUsualMisses(r))
 	if r.Missed > 0 {
 		z.Short++
 	}
-	if r.Missed > 1 && r.Missed == r.Expected {
-		z.Wiped++
+	if r.Missed == r.Expected {
+		z.Skipped += r.Missed
 	}
-	z.All, z.Usual = z.All.add(Misses{Expected: r.Expected, Missed: r.Missed}), z.Usual.add(findUsualMisses(r))
+	switch {
+	case r.Expected < 2 || minorShare*r.Expected < units:
+		return
+	case r.Expected == 2:
+		z.Pairs++
+	default:
+		z.Deeper++
+	}
+	if r.Missed == r.Expected {
+		z.WhollyUnread++
+		z.Sample = mergeSamples(z.Sample, []event.ItemHash{{Hash: event.HashContent(nil, sku)}})
+	}
 }
 
 func (z *ZoneRating) addZone(other *ZoneRating) {
-	z.Items, z.Short, z.Wiped = z.Items+other.Items, z.Short+other.Short, z.Wiped+other.Wiped
+	z.Short += other.Short
+	z.Pairs += other.Pairs
+	z.Deeper += other.Deeper
+	z.WhollyUnread += other.WhollyUnread
+	z.Skipped += other.Skipped
+	z.Sample = mergeSamples(z.Sample, other.Sample)
 	z.All, z.Usual = z.All.add(other.All), z.Usual.add(other.Usual)
-}
-
-// isUnread reports whether the handheld has skipped most of a zone. Half of a zone's goods don't vanish between two counts.
-func (z *ZoneRating) isUnread() bool {
-	return z.Short >= skippedItems && z.All.Missed == z.All.Expected || z.Short >= unreadItems && 2*z.All.Missed > z.All.Expected
-}
-
-// isDoubtful reports whether a zone looks as if a part of it was skipped, or one of its uploads was lost.
-func (z *ZoneRating) isDoubtful(usual state.Decimal) bool {
-	isThin := z.Usual.estimateRate(usual, 1) > max(thinMissRate, thinFactor*usual)
-	return z.Wiped >= wipedItems && 10*z.Wiped >= z.Items || z.Short >= thinItems && isThin
 }
 
 func findLocationRate(earlier *event.CountRated) state.Decimal {
 	return Misses{Expected: earlier.Expected, Missed: earlier.Missed}.estimateRate(firstMissRate, locationWeight)
 }
 
-// addReads takes an SKU's first answer.
-func (o *Session) addReads(c operators.Context, reads []event.ZoneReads) {
-	for i := range reads {
-		zone := reads[i].Zone
-		z, known := o.zoneRatings.Get(c, zone)
-		if !known && o.zoneRatings.Count(c) >= maxRatedZones {
-			zone = ""
-			z, _ = o.zoneRatings.Get(c, zone)
+// placeMisses moves an SKU's misses without a zone to its fullest zone. On their own, they would look like an item of which
+// nothing was read.
+func placeMisses(reads []event.ZoneReads) []event.ZoneReads {
+	var placed []event.ZoneReads
+	unplaced := int64(0)
+	for _, r := range reads {
+		if r.Zone == "" {
+			unplaced += r.Missed
+			r = event.ZoneReads{Expected: r.Expected - r.Missed}
 		}
-		z.Zone = zone
-		z.addItem(&reads[i])
-		o.zoneRatings.Set(c, zone, z)
+		if r.Expected > 0 {
+			placed = append(placed, r)
+		}
+	}
+	if unplaced == 0 || len(placed) == 0 {
+		return reads
+	}
+	fullest := &placed[0]
+	for i := range placed {
+		if placed[i].Expected > fullest.Expected {
+			fullest = &placed[i]
+		}
+	}
+	fullest.Expected += unplaced
+	fullest.Missed += unplaced
+	return placed
+}
+
+// addReads takes an SKU's first answer.
+func (o *Session) addReads(c operators.Context, sku string, reads []event.ZoneReads) {
+	units := int64(0)
+	for _, r := range reads {
+		units += r.Expected
+	}
+	for _, r := range placeMisses(reads) {
+		z, known := o.zoneRatings.Get(c, r.Zone)
+		if !known && o.zoneRatings.Count(c) >= maxRatedZones {
+			r.Zone = ""
+			z, _ = o.zoneRatings.Get(c, "")
+		}
+		z.Zone = r.Zone
+		z.addItem(sku, &r, units)
+		o.zoneRatings.Set(c, r.Zone, z)
 	}
 }
 
-// rateSession finds the zones that the session has not covered, and reports them. A zone that was doubtful in the previous
-// session too is taken as it was read: it is hard to read, or its goods are really gone.
+// rateSession finds the zones that the session has not covered, and reports them.
 func (o *Session) rateSession(c operators.Context, s *Count, r *Rating) {
 	zones, _ := o.zoneRatings.Page(c, "", "", maxRatedZones+1)
-	rated := &event.CountRated{Sessions: 1, Time: s.Ended}
-	isCovered := func(z *ZoneRating) bool {
-		isDoubtful := z.isDoubtful(findLocationRate(&r.Earlier))
-		if isDoubtful && !z.isUnread() {
-			rated.Doubtful = append(rated.Doubtful, z.Zone)
-		}
-		return !z.isUnread() && (!isDoubtful || slices.Contains(r.Earlier.Doubtful, z.Zone))
-	}
-	var whole, named ZoneRating
+	verdict := judgeZones(zones, &r.Earlier)
+	s.IsIncomplete = len(verdict.refused) > 0
+	var all Misses
 	for i := range zones {
 		z := &zones[i]
-		whole.addZone(z)
-		if z.Zone != "" && isCovered(z) {
-			named.addZone(z)
-		} else if z.Zone != "" {
+		all = all.add(z.All)
+		// A zone may be too small to stand out. Once the session is known to have gaps, it needs no further proof.
+		isUncovered := slices.Contains(verdict.refused, z.Zone) || s.IsIncomplete && (z.Zone == "" || z.lacksMostUnits())
+		if isUncovered && z.Zone != "" {
 			s.Uncovered = append(s.Uncovered, z.Zone)
 		}
-	}
-	// The unnamed zone has few tags that were read, so it is judged by the whole session.
-	if s.IsIncomplete = len(s.Uncovered) > 0 || !isCovered(&whole); !s.IsIncomplete {
-		r.Usual = whole.Usual
-	} else if len(s.Uncovered) > 0 {
-		r.Usual = named.Usual
+		if !isUncovered && !z.isUnread() {
+			r.Usual = r.Usual.add(z.Usual)
+		}
 	}
 	r.IsDone = true
-	if whole.All.Expected > 0 {
-		s.ReadRate = event.RoundShare(whole.All.Expected-whole.All.Missed, whole.All.Expected)
+	if all.Expected > 0 {
+		s.ReadRate = event.RoundShare(all.Expected-all.Missed, all.Expected)
 	}
-	rated.Expected, rated.Missed = r.Usual.Expected, r.Usual.Missed
-	o.Rated.Emit(c, s.Location, rated)
+	o.Rated.Emit(c, s.Location, &event.CountRated{Expected: r.Usual.Expected, Missed: r.Usual.Missed, Sessions: 1,
+		Time: s.Ended, Zones: s.Zones, Doubts: verdict.doubts})
 	if s.IsIncomplete {
-		o.alertIncomplete(c, s, whole.All)
+		o.alertIncomplete(c, s, all)
 	}
 }
 
@@ -174,28 +202,42 @@ func (o *Session) alertIncomplete(c operators.Context, s *Count, m Misses) {
 	o.AlertRegistered.Emit(c, id, event.RegisterStockAlert(c.Level(), id, a))
 }
 
-// findMissRate returns the rate by which an SKU's missed tags are judged, or 0 if the session has not covered their
-// zones. The SKU's own misses are left out, or a large loss would explain itself.
-func (o *Session) findMissRate(c operators.Context, s *Count, r *Rating, reads []event.ZoneReads) state.Decimal {
+// mayHaveSkipped reports whether an SKU's missed units may lie where the session has not looked.
+func (o *Session) mayHaveSkipped(c operators.Context, s *Count, reads []event.ZoneReads) bool {
+	if !s.IsIncomplete {
+		return false
+	}
+	hasMissed := false
+	for _, own := range reads {
+		if own.Missed == 0 {
+			continue
+		}
+		isCovered := own.Zone != "" && o.zoneRatings.Stored(c, own.Zone) != nil && !slices.Contains(s.Uncovered, own.Zone)
+		if !isCovered || own.Missed == own.Expected { // the gap may reach into a zone that was read otherwise
+			return true
+		}
+		hasMissed = true
+	}
+	return !hasMissed // it lacks only what earlier sessions have missed too, in an unknown zone
+}
+
+// findMissRate returns the rate by which an SKU's missed tags are judged. The SKU's own misses are left out, or a large
+// loss would explain itself.
+func (o *Session) findMissRate(c operators.Context, r *Rating, reads []event.ZoneReads) state.Decimal {
+	reads = placeMisses(reads)
 	others := r.Usual
 	for i := range reads {
 		others = others.without(findUsualMisses(&reads[i]))
 	}
-	overall := others.estimateRate(findLocationRate(&r.Earlier), locationWeight)
-	rate := overall
+	usual := findLocationRate(&r.Earlier)
+	rate := others.estimateRate(usual, locationWeight)
 	for i := range reads {
 		own := &reads[i]
-		switch z := o.zoneRatings.Stored(c, own.Zone); {
-		case own.Missed == 0:
-		case own.Zone != "" && z != nil && !slices.Contains(s.Uncovered, own.Zone):
-			rate = max(rate, z.Usual.without(findUsualMisses(own)).estimateRate(overall, zoneWeight))
-		case s.IsIncomplete:
-			return 0
+		if z := o.zoneRatings.Stored(c, own.Zone); z != nil && own.Zone != "" && own.Missed > 0 {
+			inZone := z.Usual.without(findUsualMisses(own))
+			elsewhere := others.without(inZone).estimateRate(usual, locationWeight)
+			rate = max(rate, inZone.estimateRate(elsewhere, zoneWeight))
 		}
-	}
-	hasMissed := slices.ContainsFunc(reads, func(own event.ZoneReads) bool { return own.Missed > 0 })
-	if s.IsIncomplete && !hasMissed { // it lacks only what earlier sessions have missed too, in an unknown zone
-		return 0
 	}
 	return rate
 }
@@ -208,8 +250,9 @@ func (o *Operator) learnReadRate(c operators.Context, e *event.CountRated) error
 	sum.Missed -= fixed.MulDiv(sum.Missed, forgotten, max(1, sum.Expected))
 	sum.Expected -= forgotten
 	sum = event.CountRated{Expected: sum.Expected + e.Expected, Missed: sum.Missed + e.Missed, Sessions: sum.Sessions + 1,
-		Time: max(sum.Time, e.Time), Doubtful: e.Doubtful}
+		Time: max(sum.Time, e.Time), Doubts: replaceDoubts(sum.Doubts, e)}
 	o.readRate.Set(c, "", sum)
+	sum.Doubts = nil // of no use to the gates
 	o.RateLearned.Emit(c, c.Key(), &sum)
 	return nil
 }

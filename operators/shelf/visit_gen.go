@@ -322,18 +322,24 @@ func (x *FewCounts) Visit(v state.Visitor) {
 
 func (x *ZoneRating) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(6).String(x.Zone).Int(x.Items).Int(x.Short).Int(x.Wiped).Struct(e, &x.All).Struct(e, &x.Usual))
+		e.End(e.Fields(9).String(x.Zone).Int(x.Short).Int(x.Pairs).Int(x.Deeper).Int(x.WhollyUnread).
+			Structs(e, len(x.Sample), func(i int) state.Visitable { return &x.Sample[i] }).Int(x.Skipped).Struct(e, &x.All).Struct(e, &x.Usual))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(4).String(&x.Zone).Int(&x.Items).Int(&x.Short).Int(&x.Wiped)
+		d.Fields(5).String(&x.Zone).Int(&x.Short).Int(&x.Pairs).Int(&x.Deeper).Int(&x.WhollyUnread)
+		state.VisitStructs(v, "sample", &x.Sample)
+		d.Fields(1).Int(&x.Skipped)
 		state.VisitStruct(v, "all", &x.All)
 		state.VisitStruct(v, "usual", &x.Usual)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(42+len(x.Zone)).AddStruct(true, &x.All).AddStruct(true, &x.Usual)
+		b.Add(65+len(x.Zone)).AddStructs(len(x.Sample), func(i int) state.Visitable { return &x.Sample[i] }).AddStruct(true, &x.All).AddStruct(true, &x.Usual)
 	} else {
 		v.String("zone", &x.Zone)
-		v.Int("items", &x.Items)
 		v.Int("short", &x.Short)
-		v.Int("wiped", &x.Wiped)
+		v.Int("pairs", &x.Pairs)
+		v.Int("deeper", &x.Deeper)
+		v.Int("wholly_unread", &x.WhollyUnread)
+		state.VisitStructs(v, "sample", &x.Sample)
+		v.Int("skipped", &x.Skipped)
 		state.VisitStruct(v, "all", &x.All)
 		state.VisitStruct(v, "usual", &x.Usual)
 	}
