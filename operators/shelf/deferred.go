@@ -13,7 +13,7 @@ type Deferred struct {
 }
 
 // noteAnswer takes an SKU's answer, and reports whether the session was waiting for it.
-func (o *Session) noteAnswer(c operators.Context, e *event.ItemCompared) (isAwaited bool) {
+func (o *Session) noteAnswer(c operators.Context, s *Count, e *event.ItemCompared) (isAwaited bool) {
 	sku := e.Item.SKU
 	isFirst := o.answers.Stored(c, sku) == nil
 	if isFirst {
@@ -25,7 +25,8 @@ func (o *Session) noteAnswer(c operators.Context, e *event.ItemCompared) (isAwai
 	}
 	if e.Deferred != nil {
 		o.deferred.Set(c, sku, Deferred{Count: *e.Deferred, Reads: e.Reads})
-		if r, _ := o.rating.Get(c, ""); r.IsDone { // the product of a GTIN has arrived late
+		// The product of a GTIN has arrived late. A session that was done before the upgrade has no rating.
+		if r, _ := o.rating.Get(c, ""); r.IsDone || s.Status == StatusDone {
 			o.askSteps.Start(c, "")
 		}
 	} else if o.deferred.HasRows(c) {

@@ -368,7 +368,7 @@ func (o *Session) recordComparison(c operators.Context, e *event.ItemCompared) e
 		return nil
 	}
 	o.removeItem(c, itemKey("", item.GTIN))
-	isAwaited := o.noteAnswer(c, e)
+	isAwaited := o.noteAnswer(c, &s, e)
 	if item.Observed && o.items.Stored(c, itemKey(item.SKU, "")) == nil {
 		o.addCoverage(c, item)
 		o.putItem(c, item)
