@@ -51,7 +51,11 @@ type Session struct {
 	deferred    operators.Table[Deferred]   `name:"deferred" lifetime:"tagsKept"`     // by SKU
 	asked       operators.Table[Mark]       `name:"asked" lifetime:"tagsKept"`        // the SKUs whose second answer is awaited
 
-	askSteps operators.Steps `name:"ask" call:"askAgain" bound:"stepRows" pause:"stepPause"`
+	runnersUp  operators.Table[event.TagCounted] `name:"runners_up" lifetime:"tagsKept"`  // by EPC; see addRunnerUp
+	earlyFinds operators.Table[event.TagFound]   `name:"early_finds" lifetime:"tagsKept"` // by EPC, until the location is known
+
+	askSteps  operators.Steps `name:"ask" call:"askAgain" bound:"stepRows" pause:"stepPause"`
+	findSteps operators.Steps `name:"finds" call:"sendEarlyFinds" bound:"stepRows" pause:"stepPause"`
 
 	closeTimer operators.Timer `name:"close" call:"closeSession"` // ends the grace, or abandons the session
 
@@ -149,6 +153,9 @@ func (o *Session) startSession(c operators.Context, e *event.CountStarted) error
 	}
 	s.Location, s.Zones, s.Readers, s.Started = e.Location, e.Zones, e.Readers, c.EventTime()
 	o.RequestIndex.Emit(c, censusKey, &event.IndexRequested{Location: e.Location})
+	if o.earlyFinds.HasRows(c) {
+		o.findSteps.Start(c, "")
+	}
 	o.advanceSession(c, s)
 	return nil
 }
@@ -193,10 +200,11 @@ func (o *Session) advanceSession(c operators.Context, s Count) {
 func (o *Session) recordTag(c operators.Context, e *event.TagCounted) error {
 	s := o.loadCount(c)
 	was, known := o.tags.Get(c, e.Tag.EPC)
-	if e.WasGone && !was.WasGone && s.Location != "" {
-		o.Found.Emit(c, e.Tag.EPC, &event.TagFound{Tag: e.Tag, Location: s.Location, Time: e.Time})
+	if e.WasGone && !was.WasGone {
+		o.reportFound(c, &event.TagFound{Tag: e.Tag, Location: s.Location, Time: e.Time})
 	}
 	if known {
+		e = o.addRunnerUp(c, e, &was)
 		hasChanged := false
 		if e, hasChanged = mergeSightings(e, &was); !hasChanged || !s.takesTags() {
 			return nil

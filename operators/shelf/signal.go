@@ -18,10 +18,37 @@ type SignalSum struct {
 // faintLevel is how many dB below the session's mean a signal no longer shows that a tag is in the handheld's zone.
 const faintLevel = 18
 
+// areComparable reports whether the signals decide between two sightings.
+func areComparable(e, was *event.TagCounted) bool {
+	return (e.LeftOut == "") == (was.LeftOut == "") && (e.Zone == "") == (was.Zone == "") && was.Signal.Reads > 0
+}
+
+// addRunnerUp returns a sighting with the earlier reads in its zone, if the tag counts for another zone. Without that,
+// reads that arrive one by one would each lose to the other zone's sum. Only the zone that has lost last is remembered,
+// since a handheld goes from zone to zone.
+func (o *Session) addRunnerUp(c operators.Context, e, was *event.TagCounted) *event.TagCounted {
+	if e.Zone == was.Zone || !areComparable(e, was) {
+		return e
+	}
+	if earlier, known := o.runnersUp.Get(c, e.Tag.EPC); known && earlier.Zone == e.Zone {
+		sum, hasChanged := mergeSightings(e, &earlier)
+		if !hasChanged {
+			return e
+		}
+		e = sum
+	}
+	loser := e
+	if _, hasWon := mergeSightings(e, was); hasWon {
+		loser = was
+	}
+	o.runnersUp.Set(c, e.Tag.EPC, *loser)
+	return e
+}
+
 // mergeSightings returns what a session keeps of two sightings of a tag, and whether that differs from the earlier one.
 // Reads in one zone add up. Between zones, the stronger signal wins, and the later one among equals.
 func mergeSightings(e, was *event.TagCounted) (kept *event.TagCounted, hasChanged bool) {
-	isComparable := (e.LeftOut == "") == (was.LeftOut == "") && (e.Zone == "") == (was.Zone == "") && was.Signal.Reads > 0
+	isComparable := areComparable(e, was)
 	stronger := cmp.Compare(e.Signal.Level(), was.Signal.Level())
 	switch {
 	case isComparable && e.Zone == was.Zone && e.Time > was.Time:
