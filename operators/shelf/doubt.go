@@ -34,7 +34,7 @@ const (
 	sampleSize = 32
 	// Limit (stores): Zones per location that count sessions have read badly, and that further sessions can confirm.
 	// Beyond: The oldest zones need their confirmations again.
-	maxDoubts = 64
+	maxDoubts = 48 // fit into a row even with the longest names
 )
 
 func (z *ZoneRating) lacksMostUnits() bool { return 2*z.All.Missed > z.All.Expected }
