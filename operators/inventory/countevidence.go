@@ -12,7 +12,8 @@ import (
 
 // This file weighs what a session has read against the session's read rate and the earlier counts; see misses.go.
 
-// usualMissRate stands for the rate of a session that has no new shortfall of the SKU. Its value then hardly matters.
+// usualMissRate stands for the rate of a session that has no new shortfall of the SKU, and so never tells it the real one.
+// It weighs that count's repeated misses, and says how much of a surplus the count may have missed.
 const usualMissRate = state.One / 20
 
 // balanceCount is one balance's part of a session, before anything is stored.
@@ -20,12 +21,13 @@ type balanceCount struct {
 	*Balance
 	book     int64
 	exposed  int64 // the book's units in the session's zones
+	lent     int64 // the pool's units that lie in zones without a pool; negative for the balance of those zones
 	believed int64 // the gap before the session
 	read     int64 // the gap if every unread tag were missing
 	judged   int64 // the gap that the counts prove
 	counts   pastCounts
 	tags     CountedTags
-	isListed bool // tags has all that the session has read
+	repeated tagHistory // see [pastCounts.findMissing]
 	isFull   bool
 }
 
@@ -37,9 +39,15 @@ func (v *comparison) weighSession(e *event.ItemCounted) *event.ItemCompared {
 	isShort := false
 	for i := range parts {
 		p := &parts[i]
-		p.Balance, p.believed, p.read = &v.Balances[i], before[i], gaps[i]
+		p.Balance = &v.Balances[i]
 		_, p.book = v.sumBook(p.Balance)
-		p.read = max(p.read, -p.book)
+		gaps[i] = max(gaps[i], -p.book)
+	}
+	// A unit that was read outside its pool's zones is neither a miss nor a surplus.
+	believed, read := coverPools(before), coverPools(gaps)
+	for i := range parts {
+		p := &parts[i]
+		p.believed, p.read, p.lent = believed[i], read[i], read[i]-gaps[i]
 		v.addCount(p, e)
 		reads = append(reads, p.listReads(e, zones)...)
 		isShort = isShort || p.read < min(0, p.believed)
@@ -51,10 +59,11 @@ func (v *comparison) weighSession(e *event.ItemCounted) *event.ItemCompared {
 	presumed := *e
 	for i := range parts {
 		p := &parts[i]
-		p.judged = p.judgeGap(e.Scope.Ended)
-		gaps[i] = p.judged
-		p.Unconfirmed = max(0, gaps[i]-p.counts[0].Gap)
-		for _, lost := range spreadMisses(e, zones, p.Pool, gaps[i]-p.read) {
+		p.judged = p.judgeGap()
+		p.settleTaken(e)
+		gaps[i] = p.judged - p.lent
+		p.Unconfirmed = max(0, p.judged-p.counts[0].Gap)
+		for _, lost := range spreadMisses(e, zones, p.Pool, p.judged-p.read) {
 			presumed.Zones = event.AddTags(slices.Clone(presumed.Zones), lost)
 			p.Lost = cmp.Or(lost.Zone, p.Lost)
 		}
@@ -72,7 +81,8 @@ func (v *comparison) weighSession(e *event.ItemCounted) *event.ItemCompared {
 
 // addCount puts the session before a balance's earlier counts, and corrects those.
 func (v *comparison) addCount(p *balanceCount, e *event.ItemCounted) {
-	count := PastCount{Session: event.HashContent(nil, e.Scope.Session), Ended: e.Scope.Ended, Gap: p.read,
+	first, _ := sightingsOf(e)
+	count := PastCount{Session: event.HashContent(nil, e.Scope.Session), Sighted: first, Gap: p.read, Came: max(0, p.lent),
 		MissRate: cmp.Or(e.MissRate, usualMissRate)}
 	earlier := pastCounts(p.History)
 	tags, _ := v.tx.o.countedTags.Get(v.tx.c, operators.RowKey(v.location, p.Pool))
@@ -85,14 +95,14 @@ func (v *comparison) addCount(p *balanceCount, e *event.ItemCounted) {
 	p.counts = slices.Concat(pastCounts{count}, earlier[:min(len(earlier), maxPastCounts-1)])
 	if len(earlier) > 0 {
 		p.counts[1].Left += p.Left
+		if p.believed < 0 { // fixed readers or an exit may have shown a loss since
+			p.counts[1].Gap = min(p.counts[1].Gap, p.believed)
+		}
 	}
 
-	var hashes []byte
-	if i := slices.IndexFunc(e.Hashes, func(h event.PoolHashes) bool { return h.Pool == p.Pool }); i >= 0 {
-		hashes = e.Hashes[i].Hashes
-	}
-	if p.isListed = int64(event.CountTagHashes(hashes)) == sumPool(e.Zones, p.Pool); p.isListed {
+	if hashes, isComplete := findHashes(e, p.Pool); isComplete {
 		p.tags = tags.addCount(hashes, count.Zones, p.counts[1:])
+		p.repeated = p.findRepeated(&e.Scope)
 	}
 	p.exposed = p.book
 	switch {
@@ -100,8 +110,28 @@ func (v *comparison) addCount(p *balanceCount, e *event.ItemCounted) {
 	case p.read < p.believed || e.Scope.CoversZone(p.Lost):
 		p.exposed = min(p.book, sumPool(e.Zones, p.Pool)+max(0, -p.read))
 	case len(earlier) > 0: // it has not looked where units are lacking
-		p.counts[0].Gap, p.counts[0].MissRate = min(p.read, p.counts[1].Gap), state.One
+		p.counts[0].Gap, p.counts[0].IsElsewhere = min(p.read, p.counts[1].Gap), true
 	}
+}
+
+// findHashes returns the tags that a session has read in a pool's zones, and whether those are all.
+func findHashes(e *event.ItemCounted, pool string) (hashes []byte, isComplete bool) {
+	if i := slices.IndexFunc(e.Hashes, func(h event.PoolHashes) bool { return h.Pool == pool }); i >= 0 {
+		hashes = e.Hashes[i].Hashes
+	}
+	return hashes, int64(event.CountTagHashes(hashes)) == sumPool(e.Zones, pool)
+}
+
+// findRepeated returns the earlier counts that the session repeats: those of the same zones, and a full count just before
+// it, if the session includes the zone where that count missed tags.
+func (p *balanceCount) findRepeated(s *event.CountScope) (repeated tagHistory) {
+	for i := 1; i < len(p.counts); i++ {
+		zones := p.counts[i].Zones
+		if zones == p.counts[0].Zones || i == 1 && zones == 0 && s.CoversZone(p.Lost) {
+			repeated |= 1 << i
+		}
+	}
+	return repeated
 }
 
 // listReads says how many of the units that the previous count had found the session has missed, and where.
@@ -142,12 +172,9 @@ func spreadMisses(e *event.ItemCounted, zones []event.ZoneTags, pool string, uni
 }
 
 // judgeGap stores the balance's counts, and returns the gap that they prove.
-func (p *balanceCount) judgeGap(ended state.Time) int64 {
+func (p *balanceCount) judgeGap() int64 {
 	p.History, p.Left = p.counts, 0
-	if p.isFull {
-		p.Taken = slices.DeleteFunc(slices.Clone(p.Taken), func(t TakenTag) bool { return t.Time <= ended })
-	}
-	if missing := p.counts.findMissing(p.exposed, max(0, -p.believed), p.isListed); missing > 0 {
+	if missing := p.counts.findMissing(p.exposed, max(0, -p.believed), p.repeated); missing > 0 {
 		return -missing
 	}
 	// A surplus that was believed outlasts a few misses, or it would be alerted again and again.

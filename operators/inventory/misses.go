@@ -17,14 +17,16 @@ import (
 type PastCount struct {
 	Session uint64     `v:"session"` // a hash of its name
 	Zones   uint64     `v:"zones"`   // a hash of its zones; 0 if it has counted the whole balance
-	Ended   state.Time `v:"ended"`
-	Gap     int64      `v:"gap"` // the units known to have been there, minus the book
+	Sighted state.Time `v:"sighted"` // when it first saw the SKU
+	Gap     int64      `v:"gap"`     // the units known to have been there, minus the book
 	// Came is the units that came since, and whose tags no count has read yet. Those were not there to be missed.
 	Came int64 `v:"came"`
 	// Left is the units that left before the next count. No count can correct a miss of their tags.
 	Left int64 `v:"left"`
-	// MissRate is the chance that it missed a unit. It is one if the session did not look where units are lacking.
-	MissRate state.Decimal `v:"miss_rate"`
+
+	MissRate state.Decimal `v:"miss_rate"` // the chance that it missed a unit
+	// IsElsewhere is set if it did not look where units are lacking. It then neither confirms nor refutes their loss.
+	IsElsewhere bool `v:"elsewhere"`
 }
 
 // pastCounts are a balance's latest counts, the newest first.
@@ -39,26 +41,29 @@ const (
 	// delivery that is not recorded yet, are rarely there for both.
 	surplusCounts = 4
 	surplusGap    = 12 * state.Hour
+	// Fewer than leastDelivery units explain no surplus. Otherwise, replacing each day's sales would keep a book that is
+	// too low from being corrected.
+	leastDelivery = 3
 
 	billion = 1_000_000_000 // the scale of a probability
 )
 
 // findMissing returns how many of the book's units are missing beyond doubt. Those that were missing before stay so
-// while no count reads them. areTagsFollowed is false if the counts are not corrected, so that their misses don't add up.
-func (p pastCounts) findMissing(book, missingBefore int64, areTagsFollowed bool) int64 {
+// while no count reads them. repeated has the earlier counts whose misses the newest count would have corrected, if it had
+// read the tags. Only their misses add up with its own.
+func (p pastCounts) findMissing(book, missingBefore int64, repeated tagHistory) int64 {
 	// By the number of counts: the units that none of them has read, and the chance of that for one unit.
 	var unread, chance [maxPastCounts]int64
-	for i := range p {
-		unread[i], chance[i] = max(0, -p[i].Gap), min(fixed.MulDiv(int64(billion), p[i].MissRate, state.One), billion-1)
-		if i > 0 {
-			unread[i] = min(unread[i], unread[i-1])
-			if areTagsFollowed {
-				// This count has missed the same unit, or one of those that left.
-				again := min(fixed.MulDiv(p[i].MissRate, 1+p[i].Left, 1), state.One)
-				chance[i] = fixed.MulDiv(chance[i-1], again, state.One)
-			} else {
-				chance[i] = min(chance[i], chance[i-1])
-			}
+	unread[0], chance[0] = max(0, -p[0].Gap), billion-1
+	if !p[0].IsElsewhere {
+		chance[0] = min(fixed.MulDiv(int64(billion), p[0].MissRate, state.One), billion-1)
+	}
+	for i := 1; i < len(p); i++ {
+		unread[i], chance[i] = clampUnits(-p[i].Gap, 0, unread[i-1]), chance[i-1]
+		if repeated&(1<<i) != 0 && !p[i].IsElsewhere {
+			// This count has missed the same unit, or one of those that left.
+			again := min(fixed.MulDiv(p[i].MissRate, 1+p[i].Left, 1), state.One)
+			chance[i] = fixed.MulDiv(chance[i], again, state.One)
 		}
 	}
 	missing := min(missingBefore, unread[min(1, len(p)-1)])
@@ -77,7 +82,7 @@ func (p pastCounts) findSurplus() (surplus int64) {
 	recent := p[:min(len(p), surplusCounts)]
 	for i, later := range recent {
 		for _, earlier := range recent[i+1:] {
-			if later.Zones == 0 && earlier.Zones == 0 && later.Ended-earlier.Ended >= surplusGap {
+			if later.Zones == 0 && earlier.Zones == 0 && later.Sighted-earlier.Sighted >= surplusGap {
 				surplus = max(surplus, min(later.Gap, earlier.Gap))
 			}
 		}
@@ -85,16 +90,19 @@ func (p pastCounts) findSurplus() (surplus int64) {
 	return surplus
 }
 
-// afterBooking follows a change of the book. Goods that really came or left change no gap. A correction closes each gap as
-// far as it goes.
+// afterBooking follows a change of the book. A correction closes each gap as far as it goes. Goods that came may have been
+// counted before their receipt was recorded, so they use up a surplus.
 func (p pastCounts) afterBooking(came, correction int64) pastCounts {
 	if came <= 0 && correction == 0 {
 		return p
 	}
-	p = slices.Clone(p)
+	p, came = slices.Clone(p), max(0, came)
 	for i := range p {
-		p[i].Came += max(0, came)
+		p[i].Came += came
 		p[i].Gap = closeGap(p[i].Gap, correction)
+		if min(came, p[i].Gap) >= leastDelivery {
+			p[i].Gap = closeGap(p[i].Gap, came)
+		}
 	}
 	return p
 }

@@ -51,6 +51,10 @@ type Balance struct {
 	Added   int64      `v:"added" since:"feature.CountEvidence" rare:"true"`
 	Taken   []TakenTag `v:"taken" since:"feature.ExitEvidence" rare:"true"`   // oldest first
 	Alerted state.Time `v:"alerted" since:"feature.ExitEvidence" rare:"true"` // when a tag last left unpaid
+	// Overdrawn is how many of Taken the gap does not include, because sales have left too few units in the book.
+	Overdrawn int64 `v:"overdrawn" since:"feature.ExitEvidence" rare:"true"`
+	// Excused are the latest alerted tags that were taken for a delivery on its way in.
+	Excused []TakenTag `v:"excused" since:"feature.ExitEvidence" rare:"true"`
 }
 
 // Unseen marks a shelf that has a lasting difference. It is no field of [Shelf], which every order
@@ -290,16 +294,19 @@ func (v *comparison) carryForward(b *Balance) {
 		recounted = recounted && sh.row.Counted > max(b.Counted, b.Alerted)
 	}
 	gap := b.Gap
-	b.Gap = max(-now, closeGap(gap, correction))
+	corrected := closeGap(gap, correction)
+	b.Gap = max(-now, corrected)
+	b.Overdrawn = min(b.Overdrawn+b.Gap-corrected, int64(len(b.Taken)))
 	if recounted {
-		b.Gap, b.Unconfirmed, b.Added, b.Taken = 0, 0, 0, nil
+		b.Gap, b.Unconfirmed, b.Added = 0, 0, 0
+		b.Taken, b.Overdrawn = nil, 0
 	}
 	b.History = pastCounts(b.History).afterBooking(came, correction)
 	if len(b.History) > 0 {
 		b.Left += max(0, -came)
 	}
 	b.Unconfirmed = clampUnits(b.Unconfirmed+min(0, correction+b.Gap-gap), 0, now+b.Gap)
-	b.followTaken(came, cameAt, b.Gap-gap)
+	b.followTaken(came, cameAt, corrected-gap)
 	// What a pool gives up beyond the tags of its own zones lay in the others.
 	if rest := &v.Balances[0]; b != rest && correction == 0 {
 		rest.Gap -= max(0, min(b.Gap-gap, rest.Gap))

@@ -176,7 +176,7 @@ func (tx *txn) sumMovements(shelves []*shelf, after state.Time) (came, left int6
 // gets the benefit of that doubt.
 func (v *comparison) judgeFullCount(e *event.ItemCounted, b *Balance, book int64) int64 {
 	first, last := sightingsOf(e)
-	shelves, tags := v.shelvesOf(b), sumPool(e.Zones, b.Pool)
+	shelves, tags := v.shelvesOf(b), sumPool(e.Zones, b.Pool)-b.countTakenSince(e)
 	came, _ := v.tx.sumMovements(shelves, e.Scope.Started)
 	_, left := v.tx.sumMovements(shelves, first-1)
 	cameLater, leftLater := v.tx.sumMovements(shelves, last+event.Epoch-1)
@@ -203,7 +203,7 @@ func (v *comparison) judgeZoneCount(e *event.ItemCounted, b *Balance, book, beli
 	inside, outside = inside-leftInside, max(0, outside-leftOutside)
 	first, _ := sightingsOf(e)
 	_, left := v.tx.sumMovements(v.shelvesOf(b), first-1)
-	tags := sumPool(e.Zones, b.Pool)
+	tags := sumPool(e.Zones, b.Pool) - b.countTakenSince(e)
 	if tags < inside { // unless another zone's count has shown where they went
 		believed = min(believed, max(believed-(inside-tags), tags+outside))
 	} else if tags > had && believed < book {
@@ -233,6 +233,9 @@ func (v *comparison) recordSession(e *event.ItemCounted, gaps []int64) {
 	v.Live = slices.DeleteFunc(slices.Clone(v.Live), func(z event.ZoneTags) bool { return z.Tags == 0 && s.CoversZone(z.Zone) })
 	first, last := sightingsOf(e)
 	_, left := v.tx.sumMovements(v.tx.shelves, first-1)
+	for i := range v.Balances {
+		left += v.Balances[i].countTakenSince(e)
+	}
 	for i := range v.Counts {
 		if z := &v.Counts[i].Seen; z.Zone == "" { // some of these now have a zone
 			z.Tags = max(0, z.Tags-sumPool(e.Zones, z.Pool))

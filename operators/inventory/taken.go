@@ -64,8 +64,12 @@ func (v *comparison) takeTag(tag TakenTag) (hasChanged bool) {
 	if b == nil || !v.isNewLoss(b, tag) {
 		return false
 	}
-	b.addToGap(-1, tag.Time)
 	b.Alerted = max(b.Alerted, tag.Time)
+	if v.mayBeDelivery(b, tag) {
+		b.excuseTag(tag)
+		return true
+	}
+	b.addToGap(-1, tag.Time)
 	operators.CountForgotten(v.tx.c, "taken_tags", len(b.Taken)+1-maxTakenTags)
 	b.Taken = slices.Concat(b.Taken[max(0, len(b.Taken)+1-maxTakenTags):], []TakenTag{tag})
 	if tag.Time > b.Counted {
@@ -103,14 +107,67 @@ func (v *comparison) isNewLoss(b *Balance, tag TakenTag) bool {
 	if len(shelves) == 0 || slices.ContainsFunc(shelves, func(sh *shelf) bool { return sh.row.Counted > tag.Time }) {
 		return false
 	}
-	if len(b.History) > 0 && b.History[0].Zones == 0 && b.Counted > tag.Time+deliveryWalk {
-		return b.Unconfirmed > 0
+	return !b.isCountedLongAfter(tag.Time) || b.Unconfirmed > 0
+}
+
+func (b *Balance) isCountedLongAfter(at state.Time) bool {
+	return len(b.History) > 0 && b.History[0].Zones == 0 && b.Counted > at+deliveryWalk
+}
+
+// mayBeDelivery reports whether a tag may have been on its way in. Each unit that came explains one tag.
+func (v *comparison) mayBeDelivery(b *Balance, tag TakenTag) bool {
+	since := tag.Time - deliveryWalk
+	if tag.WasCounted || b.isCountedLongAfter(tag.Time) || v.hasMovedTooOften(since) {
+		return false
 	}
-	if tag.WasCounted || v.hasMovedTooOften(tag.Time-deliveryWalk) {
-		return true
+	came, _ := v.tx.sumMovements(v.shelvesOf(b), since)
+	for _, other := range b.Excused {
+		if other.Time >= since && other.Hash != tag.Hash {
+			came--
+		}
 	}
-	came, _ := v.tx.sumMovements(shelves, tag.Time-deliveryWalk)
-	return came == 0
+	return came > 0
+}
+
+// excuseTag notes that a unit which came has explained a tag.
+func (b *Balance) excuseTag(tag TakenTag) {
+	recent := slices.DeleteFunc(slices.Clone(b.Excused), func(other TakenTag) bool {
+		return other.Time < tag.Time-deliveryWalk || other.Hash == tag.Hash
+	})
+	b.Excused = append(recent[max(0, len(recent)+1-maxTakenTags):], tag)
+}
+
+// countTakenSince returns how many of the tags that a session has read have left unpaid since. The session does not say
+// when it read each tag. But one that it has read after the exit is reported as found, which withdraws the alert.
+func (b *Balance) countTakenSince(e *event.ItemCounted) (tags int64) {
+	first, last := sightingsOf(e)
+	hashes, isComplete := findHashes(e, b.Pool)
+	for _, t := range b.Taken {
+		if t.Time > first && t.isAmong(hashes) || t.Time > last && !isComplete {
+			tags++
+		}
+	}
+	return tags
+}
+
+func (t *TakenTag) isAmong(hashes []byte) bool {
+	for i := range event.CountTagHashes(hashes) {
+		if uint64(event.TagHashAt(hashes, i)) == t.Hash {
+			return true
+		}
+	}
+	return false
+}
+
+// settleTaken drops the taken tags that a session has had the last word on.
+func (p *balanceCount) settleTaken(e *event.ItemCounted) {
+	first, _ := sightingsOf(e)
+	hashes, _ := findHashes(e, p.Pool)
+	p.Taken = slices.DeleteFunc(slices.Clone(p.Taken), func(t TakenTag) bool {
+		return t.Time <= first && (p.isFull || t.isAmong(hashes))
+	})
+	p.Overdrawn = min(p.Overdrawn, int64(len(p.Taken)))
+	p.Excused = slices.DeleteFunc(slices.Clone(p.Excused), func(t TakenTag) bool { return t.Time < first-deliveryWalk })
 }
 
 // addToGap changes the gap by a unit that left or came back at a time, and with it the counts before that time.
@@ -118,7 +175,7 @@ func (b *Balance) addToGap(units int64, at state.Time) {
 	b.Gap += units
 	b.History = slices.Clone(b.History)
 	for i := range b.History {
-		if b.History[i].Ended < at {
+		if b.History[i].Sighted < at {
 			b.History[i].Gap += units
 		} else if i == 0 {
 			b.Unconfirmed = max(0, b.Gap-b.History[0].Gap)
@@ -141,24 +198,30 @@ func (v *comparison) returnTag(tag TakenTag) (hasChanged bool) {
 		return false
 	}
 	b.addToGap(1, b.Taken[at].Time)
+	if b.Overdrawn > 0 { // its sale has raised the gap already
+		b.Gap--
+		b.Overdrawn--
+	}
 	b.Taken = slices.Delete(slices.Clone(b.Taken), at, at+1)
 	return true
 }
 
 // followTaken updates the taken tags after a booking. Units that came explain the unknown tags that have just passed an
-// exit. A correction that has closed the gap has settled the oldest tags.
-func (b *Balance) followTaken(came int64, at state.Time, closed int64) {
+// exit. Units that a correction has written off settle the oldest tags.
+func (b *Balance) followTaken(came int64, cameAt state.Time, writtenOff int64) {
 	if len(b.Taken) == 0 {
 		return
 	}
-	taken := b.Taken[min(max(0, closed), int64(len(b.Taken))):]
+	taken := b.Taken[min(max(0, writtenOff), int64(len(b.Taken))):]
 	b.Taken = nil
 	for _, t := range taken {
-		if came > 0 && !t.WasCounted && max(at-t.Time, t.Time-at) <= deliveryWalk {
+		if came > 0 && !t.WasCounted && max(cameAt-t.Time, t.Time-cameAt) <= deliveryWalk {
 			b.addToGap(1, t.Time)
+			b.excuseTag(t)
 			came--
 		} else {
 			b.Taken = append(b.Taken, t)
 		}
 	}
+	b.Overdrawn = min(b.Overdrawn, int64(len(b.Taken)))
 }

@@ -597,19 +597,20 @@ func (x *TransferItem) Visit(v state.Visitor) {
 
 func (x *PastCount) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(7).Uint(x.Session).Uint(x.Zones).Int(int64(x.Ended)).Int(x.Gap).Int(x.Came).Int(x.Left).Int(int64(x.MissRate)))
+		e.End(e.Fields(8).Uint(x.Session).Uint(x.Zones).Int(int64(x.Sighted)).Int(x.Gap).Int(x.Came).Int(x.Left).Int(int64(x.MissRate)).Bool(x.IsElsewhere))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(7).Uint(&x.Session).Uint(&x.Zones).Int((*int64)(&x.Ended)).Int(&x.Gap).Int(&x.Came).Int(&x.Left).Int((*int64)(&x.MissRate))
+		d.Fields(8).Uint(&x.Session).Uint(&x.Zones).Int((*int64)(&x.Sighted)).Int(&x.Gap).Int(&x.Came).Int(&x.Left).Int((*int64)(&x.MissRate)).Bool(&x.IsElsewhere)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(63)
+		b.Add(64)
 	} else {
 		v.Uint("session", &x.Session)
 		v.Uint("zones", &x.Zones)
-		v.Time("ended", &x.Ended)
+		v.Time("sighted", &x.Sighted)
 		v.Int("gap", &x.Gap)
 		v.Int("came", &x.Came)
 		v.Int("left", &x.Left)
 		v.Decimal("miss_rate", &x.MissRate)
+		v.Bool("elsewhere", &x.IsElsewhere)
 	}
 }
 
@@ -658,11 +659,12 @@ func (x *ZoneCount) Visit(v state.Visitor) {
 func (x *Balance) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Pool).Bool(x.Watched).Int(int64(x.Counted)).Int(x.Gap).Int(x.Hidden).String(x.Lost).Int(x.Sighted).Int(int64(x.Gained)))
-		if e.Level() >= feature.CountEvidence && (len(x.History) > 0 || x.Left != 0 || x.Unconfirmed != 0 || x.Added != 0 || len(x.Taken) > 0 || x.Alerted != 0) {
+		if e.Level() >= feature.CountEvidence && (len(x.History) > 0 || x.Left != 0 || x.Unconfirmed != 0 || x.Added != 0 || len(x.Taken) > 0 || x.Alerted != 0 || x.Overdrawn != 0 || len(x.Excused) > 0) {
 			e.End(e.Fields(4).Structs(e, len(x.History), func(i int) state.Visitable { return &x.History[i] }).Int(x.Left).Int(x.Unconfirmed).Int(x.Added))
 		}
-		if e.Level() >= feature.ExitEvidence && (len(x.Taken) > 0 || x.Alerted != 0) {
-			e.End(e.Fields(2).Structs(e, len(x.Taken), func(i int) state.Visitable { return &x.Taken[i] }).Int(int64(x.Alerted)))
+		if e.Level() >= feature.ExitEvidence && (len(x.Taken) > 0 || x.Alerted != 0 || x.Overdrawn != 0 || len(x.Excused) > 0) {
+			e.End(e.Fields(4).Structs(e, len(x.Taken), func(i int) state.Visitable { return &x.Taken[i] }).Int(int64(x.Alerted)).Int(x.Overdrawn).
+				Structs(e, len(x.Excused), func(i int) state.Visitable { return &x.Excused[i] }))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.Pool).Bool(&x.Watched).Int((*int64)(&x.Counted)).Int(&x.Gap).Int(&x.Hidden).String(&x.Lost).Int(&x.Sighted).Int((*int64)(&x.Gained))
@@ -672,15 +674,17 @@ func (x *Balance) Visit(v state.Visitor) {
 		}
 		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
 			state.VisitStructs(v, "taken", &x.Taken)
-			d.Fields(1).Int((*int64)(&x.Alerted))
+			d.Fields(2).Int((*int64)(&x.Alerted)).Int(&x.Overdrawn)
+			state.VisitStructs(v, "excused", &x.Excused)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(56 + len(x.Pool) + len(x.Lost))
-		if b.Level() >= feature.CountEvidence && (len(x.History) > 0 || x.Left != 0 || x.Unconfirmed != 0 || x.Added != 0 || len(x.Taken) > 0 || x.Alerted != 0) {
+		if b.Level() >= feature.CountEvidence && (len(x.History) > 0 || x.Left != 0 || x.Unconfirmed != 0 || x.Added != 0 || len(x.Taken) > 0 || x.Alerted != 0 || x.Overdrawn != 0 || len(x.Excused) > 0) {
 			b.Add(32).AddStructs(len(x.History), func(i int) state.Visitable { return &x.History[i] })
 		}
-		if b.Level() >= feature.ExitEvidence && (len(x.Taken) > 0 || x.Alerted != 0) {
-			b.Add(14).AddStructs(len(x.Taken), func(i int) state.Visitable { return &x.Taken[i] })
+		if b.Level() >= feature.ExitEvidence && (len(x.Taken) > 0 || x.Alerted != 0 || x.Overdrawn != 0 || len(x.Excused) > 0) {
+			b.Add(28).AddStructs(len(x.Taken), func(i int) state.Visitable { return &x.Taken[i] }).
+				AddStructs(len(x.Excused), func(i int) state.Visitable { return &x.Excused[i] })
 		}
 	} else {
 		v.String("pool", &x.Pool)
@@ -691,15 +695,17 @@ func (x *Balance) Visit(v state.Visitor) {
 		v.String("lost", &x.Lost)
 		v.Int("sighted", &x.Sighted)
 		v.Time("gained", &x.Gained)
-		if v.Level() >= feature.CountEvidence && state.VisitsRare(v, len(x.History) > 0 || x.Left != 0 || x.Unconfirmed != 0 || x.Added != 0 || len(x.Taken) > 0 || x.Alerted != 0) {
+		if v.Level() >= feature.CountEvidence && state.VisitsRare(v, len(x.History) > 0 || x.Left != 0 || x.Unconfirmed != 0 || x.Added != 0 || len(x.Taken) > 0 || x.Alerted != 0 || x.Overdrawn != 0 || len(x.Excused) > 0) {
 			state.VisitStructs(v, "history", &x.History)
 			v.Int("left", &x.Left)
 			v.Int("unconfirmed", &x.Unconfirmed)
 			v.Int("added", &x.Added)
 		}
-		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, len(x.Taken) > 0 || x.Alerted != 0) {
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, len(x.Taken) > 0 || x.Alerted != 0 || x.Overdrawn != 0 || len(x.Excused) > 0) {
 			state.VisitStructs(v, "taken", &x.Taken)
 			v.Time("alerted", &x.Alerted)
+			v.Int("overdrawn", &x.Overdrawn)
+			state.VisitStructs(v, "excused", &x.Excused)
 		}
 	}
 }

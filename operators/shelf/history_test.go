@@ -1,0 +1,115 @@
+package shelf_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// skipTag reads everything but one tag of item 0.
+func skipTag(serial int) func(int, int) bool {
+	return func(item, other int) bool { return item != 0 || other != serial }
+}
+
+func TestUnitOutsideItsPoolsZoneIsNoSurplus(t *testing.T) {
+	s := openCountedStore(t, 1, 4)
+	s.tellLines("reader reader=R zone=women pool=store")
+	for day, inPool := range []int{3, 3, 3, 4, 4} {
+		_, alerts := s.sendCount([][]event.EpochRead{makeReads(0, 1, inPool), makeReads(0, inPool+1, 4)})
+		if strings.Contains(alerts, "discrepancy") {
+			t.Errorf("day %d: alerts = %q; want no discrepancy", day, alerts)
+		}
+		s.checkPromises("with all four read")
+	}
+}
+
+func (s *countedStore) receiveUnits(units int) {
+	s.sendEvent("stock.received",
+		&event.StockReceived{SKU: nameItem(0), Location: "M", Quantity: int64(units), Document: s.nameSession()})
+}
+
+func TestDeliveriesCountedBeforeTheirReceiptsAreBookedOnce(t *testing.T) {
+	for _, c := range []struct{ earlierCounts, units int }{{0, 10}, {1, 10}, {1, 3}} {
+		s := openCountedStore(t, 8, 4)
+		for range c.earlierCounts {
+			s.countDaily(readAll)
+		}
+		for day := range 4 {
+			s.units[0] += c.units
+			s.countDaily(readAll)
+			s.receiveUnits(c.units)
+			s.checkPromises(fmt.Sprintf("%+v, day %d", c, day))
+		}
+	}
+}
+
+func TestDailyDeliveriesDontHideABookThatIsTooLow(t *testing.T) {
+	s := openCountedStore(t, 8, 4)
+	s.units[0] += 2
+	for range 2 {
+		s.countDaily(readAll)
+		s.units[0]++
+		s.receiveUnits(1)
+	}
+	s.checkPromises("after two counts")
+}
+
+func TestCountKeepsALossThatAntennasHaveSeen(t *testing.T) {
+	s := openCountedStore(t, 1, 4)
+	s.tellLines("reader reader=R zone=women")
+	s.countDaily(readAll)
+	s.inSight["R"] = makeReads(0, 1, 4)
+	s.runReaders(6 * state.Minute)
+	s.inSight["R"], s.units[0] = makeReads(0, 1, 3), 3
+	s.runReaders(6 * state.Minute)
+	s.checkPromises("after the tag has vanished")
+
+	s.sessions++
+	s.sendEvent("count.started", &event.CountStarted{Session: s.nameSession(), Location: "M"})
+	s.sendReads("women", makeReads(0, 1, 3))
+	s.sendEvent("count.ended", &event.CountEnded{Session: s.nameSession()})
+	s.runReaders(6 * state.Minute)
+	s.checkPromises("after the count")
+}
+
+func TestMissesOfDifferentScopesDontAddUp(t *testing.T) {
+	type count struct {
+		scope  []string
+		missed int // serials 1 to 3 are in women, the others in men
+	}
+	women, men := []string{"women"}, []string{"men"}
+	for _, c := range []struct {
+		name   string
+		counts []count
+		units  int
+	}{
+		{"a zone, then all", []count{{women, 1}, {nil, 2}}, 6},
+		{"all, then another zone", []count{{nil, 1}, {men, 4}}, 6},
+		{"alternating zones", []count{{women, 1}, {men, 4}, {women, 2}}, 6},
+		{"a recount of the zone confirms a loss", []count{{nil, 1}, {women, 1}}, 5},
+		{"alternating zones confirm a loss", []count{{women, 1}, {men, 0}, {women, 1}}, 5},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s := openCountedStore(t, 40, 6)
+			for _, next := range append([]count{{}}, c.counts...) {
+				zones, isRead := make([][]event.EpochRead, 2), skipTag(next.missed)
+				for item := range s.units {
+					for i, read := range makeReads(item, 1, 6) {
+						isUsualMiss := item >= 35 && i == (item+s.sessions)%6 // for a read rate of 98 %
+						if isRead(item, i+1) && !isUsualMiss {
+							zones[i/3] = append(zones[i/3], read)
+						}
+					}
+				}
+				s.sendCount(zones, next.scope...)
+			}
+			s.units[0] = c.units
+			if wrong := s.listWrongItems(); len(wrong) > 0 && wrong[0] == 0 {
+				t.Errorf("item 0 is wrong; want %d promised", c.units)
+			}
+		})
+	}
+}
