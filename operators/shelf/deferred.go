@@ -13,11 +13,11 @@ type Deferred struct {
 }
 
 // noteAnswer takes an SKU's answer, and reports whether the session was waiting for it.
-func (o *Session) noteAnswer(c operators.Context, e *event.ItemCompared) (isAwaited bool) {
+func (o *Session) noteAnswer(c operators.Context, s *Count, e *event.ItemCompared) (isAwaited bool) {
 	sku := e.Item.SKU
 	isFirst := o.answers.Stored(c, sku) == nil
 	if isFirst {
-		o.addReads(c, e.Reads)
+		o.addReads(c, sku, e.Reads)
 	}
 	isSecond := o.asked.HasRows(c) && o.asked.Stored(c, sku) != nil && e.Deferred == nil
 	if isSecond {
@@ -25,7 +25,8 @@ func (o *Session) noteAnswer(c operators.Context, e *event.ItemCompared) (isAwai
 	}
 	if e.Deferred != nil {
 		o.deferred.Set(c, sku, Deferred{Count: *e.Deferred, Reads: e.Reads})
-		if r, _ := o.rating.Get(c, ""); r.IsDone { // the product of a GTIN has arrived late
+		// The product of a GTIN has arrived late. A session that was done before the upgrade has no rating.
+		if r, _ := o.rating.Get(c, ""); r.IsDone || s.Status == StatusDone {
 			o.askSteps.Start(c, "")
 		}
 	} else if o.deferred.HasRows(c) {
@@ -57,10 +58,11 @@ func (o *Session) askAgain(c operators.Context, _ string) (operators.Progress, e
 	for i := range page {
 		count := &page[i].Count
 		o.deferred.Delete(c, count.SKU)
-		if count.MissRate = o.findMissRate(c, &s, &r, page[i].Reads); count.MissRate == 0 {
+		if o.mayHaveSkipped(c, &s, page[i].Reads) {
 			s.Unjudged++
 			continue
 		}
+		count.MissRate = o.findMissRate(c, &r, page[i].Reads)
 		o.asked.Set(c, count.SKU, Mark{Since: c.LogTime()})
 		o.AskAgain.Emit(c, count.SKU, count)
 	}
