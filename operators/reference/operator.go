@@ -144,7 +144,7 @@ func (o *Operator) updateLocation(c operators.Context, e *event.Location) error 
 	if newest && c.Level() >= feature.EPCIS {
 		rows := listSiteRows(e)
 		changed := updateIndex(o, c, o.Sites, rows, Site{Location: e.Location})
-		o.claimCodes(c, codeGLN, e.Location, rows, changed)
+		o.claimCodes(c, kindGLN, e.Location, rows, changed)
 	}
 	return err
 }
@@ -170,7 +170,7 @@ func (o *Operator) updateProduct(c operators.Context, e *event.Product) error {
 	}
 	rows := itemRows(e)
 	changed := updateIndex(o, c, o.Items, rows, Item{SKU: e.SKU})
-	o.claimCodes(c, codeGTIN, e.SKU, rows, changed)
+	o.claimCodes(c, kindGTIN, e.SKU, rows, changed)
 	if c.Level() >= feature.ProductNames {
 		o.indexStyle(c, e)
 	}

@@ -22,8 +22,8 @@ import (
 
 // Kinds of code, which are the first part of their keys.
 const (
-	codeGTIN = "gtin"
-	codeGLN  = "gln"
+	kindGTIN = "gtin"
+	kindGLN  = "gln"
 )
 
 // Claim ("code.claimed", product or location → code) says that a record holds a code, or no longer does.
@@ -89,7 +89,7 @@ func (o *Operator) noteClaim(c operators.Context, e *Claim) error {
 // listHolders returns the first holders of a code, sorted: enough for an alert, and one more.
 func (o *Operator) listHolders(r operators.Reader, kind, code string, early []Claim) (names []string) {
 	index := o.Items.Table
-	if kind == codeGLN {
+	if kind == kindGLN {
 		index = o.Sites.Table
 	}
 	r.ScanBroadcast(index, operators.RowKey(code), "", func(row string, _ state.Visitable) bool {
@@ -113,7 +113,7 @@ func (o *Operator) checkCode(c operators.Context, _ string) error {
 	kind, code, _ := strings.Cut(c.Key(), "/")
 	early, _ := o.earlyClaims.Get(c, "")
 	a := MasterDataAlert{Kind: AlertSharedGTIN, Subject: code}
-	if kind == codeGLN {
+	if kind == kindGLN {
 		a.Kind = AlertSharedGLN
 	}
 	if names := o.listHolders(c, kind, code, early.Claims); len(names) > 1 {
