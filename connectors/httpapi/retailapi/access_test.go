@@ -84,6 +84,8 @@ func TestWhoIsAdmitted(t *testing.T) {
 	for _, c := range []struct{ route, body, want string }{
 		{"GET /v1/stock/a", "", "stock stock@here guide@here all all@here"},
 		{"GET /v1/shelves/there", "", "stock all"},
+		{"GET /v1/sensors/here", "", "stock stock@here all all@here"},
+		{"GET /v1/sensors/there", "", "stock all"},
 		{"POST /v1/orders", "", "orders orders@here all all@here"},
 		{"GET /v1/customers/loyalty/1", "", "customers all"},
 		{"POST /v1/guide/cards", "", "guide@here all"},

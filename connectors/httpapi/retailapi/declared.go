@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/credit"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/gate"
 	"anabranch.dev/operators/proposal"
 	"anabranch.dev/operators/shelf"
 	"anabranch.dev/state"
@@ -23,6 +24,7 @@ func addShelfRules(r *route.Router, _ backend.Parts) {
 	rule := access.Allow(access.ScopeOwn, access.RoleStock)
 	r.AllowLookup(route.Lookup{Path: "/v1/shelves/{location}", Rule: rule, Complete: completeShelfQuestion})
 	r.AllowLookup(route.Lookup{Path: "/v1/counts/{session}", Rule: rule, Complete: completeShelfQuestion, Schema: "CountSession"})
+	r.AllowLookup(route.Lookup{Path: "/v1/sensors/{location}", Rule: rule})
 	r.AllowList("counts", rule)
 }
 
@@ -45,6 +47,7 @@ var shelfEntries = []accessEntry{
 	}),
 	entryFor(func(a *shelf.ShelfAnswer) answerAccess { return answerAt(a.Location) }),
 	entryFor(func(a *shelf.CountAnswer) answerAccess { return answerAt(a.Count.Location) }),
+	entryFor(func(a *gate.Sensors) answerAccess { return answerAt(a.Location) }),
 	fixedEntry(answerAccess{}, &shelf.Count{}),
 }
 

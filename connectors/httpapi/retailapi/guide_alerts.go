@@ -51,7 +51,8 @@ const (
 
 // urgentKinds are the stock alerts for which somebody waits, the most urgent first.
 var urgentKinds = []string{event.AlertUnsoldExit, event.AlertAcceptOverdue, event.AlertReadyOverdue, event.AlertShipOverdue,
-	event.AlertOutOfStock, event.AlertCollectOverdue, event.AlertDeliveryMismatch, event.AlertMisplaced, event.AlertDiscrepancy}
+	event.AlertTillsOffline, event.AlertOutOfStock, event.AlertCollectOverdue, event.AlertDeliveryMismatch,
+	event.AlertCountIncomplete, event.AlertMisplaced, event.AlertDiscrepancy}
 
 func (a *guideAPI) listAlerts(ctx context.Context, in *WorkInput) (*route.Response[GuideAlerts], error) {
 	c := access.CallerOf(ctx)
