@@ -53,6 +53,9 @@ func renderStockAlert(a *action.Alert, w *ui.Page) {
 	s := a.Stock
 	_, text := describeStockAlert(s)
 	w.Printf("%s at %s, sent %s\n%s\n", s.Kind, joinNonEmpty(s.Location, "/", s.Pool), formatLocalTime(a.Time), text)
+	if e := orEmpty(s.Gate).Evidence; e != nil {
+		w.Printf("passed at %s. %s\n", formatLocalTime(e.Time), e.Because)
+	}
 	tags := ui.NewTable("TAG", "SKU")
 	for _, t := range orEmpty(s.Gate).Tags {
 		tags.AddRow(t.EPC, nameItem(t.SKU, t.GTIN))

@@ -98,7 +98,9 @@ func (l *listing) renderTables(w *ui.Page) {
 		if i.Observed {
 			book, seen = i.Book, i.Seen+i.Since
 		}
-		items.AddRow(nameItem(i.SKU, i.GTIN), book, seen, joinNonEmpty(formatZones(i.Zones), "; ", describeSince(i.Since)), formatOptionalTime("", i.Counted))
+		zones := joinNonEmpty(formatZones(i.Zones), "; ", describeSince(i.Since))
+		zones = joinNonEmpty(zones, "; ", describeUnconfirmed(i.Unconfirmed))
+		items.AddRow(nameItem(i.SKU, i.GTIN), book, seen, zones, formatOptionalTime("", i.Counted))
 	}
 	differences := ui.NewTable("ZONE", "SKU", "DIFFERENCE", "ALERTED")
 	for _, d := range l.Page.Differences {
@@ -118,6 +120,9 @@ func renderCount(c *shelf.Count, totals string, w *ui.Page) {
 	if c.Status == shelf.StatusDone { // before, "0 differences" would mislead
 		w.Printf(", %s", totals)
 	}
+	if c.ReadRate > 0 {
+		w.Printf("; read rate %s", formatShare(c.ReadRate))
+	}
 	for _, note := range []struct {
 		n          int64
 		noun, what string
@@ -131,6 +136,24 @@ func renderCount(c *shelf.Count, totals string, w *ui.Page) {
 		}
 	}
 	w.Println()
+	if c.IsIncomplete {
+		w.Printf("incomplete: %s\n", describeCoverage(c))
+	}
+}
+
+// describeCoverage says what an incomplete session has left out.
+func describeCoverage(c *shelf.Count) string {
+	if c.Status == shelf.StatusAbandoned || c.Status == shelf.StatusEmpty {
+		return "nothing was compared, and stock is unchanged"
+	}
+	text := "a part of the scope was skipped, or an upload was lost"
+	if len(c.Uncovered) > 0 {
+		text = "did not cover " + strings.Join(c.Uncovered, ", ")
+	}
+	if c.Unjudged > 0 {
+		text += "; the missed tags of " + ui.Plural(c.Unjudged, "SKU") + " are not written off"
+	}
+	return text
 }
 
 func describeDifference(d *event.Difference) string {
@@ -140,7 +163,16 @@ func describeDifference(d *event.Difference) string {
 	case event.DifferenceUnknown:
 		return fmt.Sprintf("%d of an unknown product", d.Units)
 	}
-	return joinNonEmpty(fmt.Sprintf("%d %s: %d expected, %d found", d.Units, d.Kind, d.Expected, d.Found), " in pool ", d.Pool)
+	text := joinNonEmpty(fmt.Sprintf("%d %s: %d expected, %d found", d.Units, d.Kind, d.Expected, d.Found), " in pool ", d.Pool)
+	return joinNonEmpty(text, "; ", describeUnconfirmed(d.Unconfirmed))
+}
+
+// describeUnconfirmed words the units that a count has missed, but that its read rate can explain.
+func describeUnconfirmed(units int64) string {
+	if units == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%d unconfirmed, still promised", units)
 }
 
 // describeSince says why the tags that were counted are not what is there now.

@@ -74,6 +74,43 @@ func TestGetCountHasTotalsOnlyWhenDone(t *testing.T) {
 	}
 }
 
+func TestGetCountShowsEvidence(t *testing.T) {
+	for want, count := range map[string]shelf.Count{
+		"done at S1 9 tags, 0 items, 0 differences; read rate 95.0 %": {Status: shelf.StatusDone, ReadRate: 95 * state.One / 100},
+		"done at S1 9 tags, 0 items, 0 differences incomplete: did not cover back, wall; the missed tags of 7 SKUs are not written off": {
+			Status: shelf.StatusDone, IsIncomplete: true, Uncovered: []string{"back", "wall"}, Unjudged: 7},
+		"done at S1 9 tags, 0 items, 0 differences incomplete: a part of the scope was skipped, or an upload was lost": {
+			Status: shelf.StatusDone, IsIncomplete: true},
+		"abandoned at S1 9 tags incomplete: nothing was compared, and stock is unchanged": {
+			Status: shelf.StatusAbandoned, IsIncomplete: true},
+	} {
+		count.Session, count.Location, count.Tags = "C1", "S1", 9
+		server := clitest.ServeAnswer(t, http.StatusOK, marshalAnswer(t, &shelf.CountAnswer{Count: count}), nil)
+		checkOutput(t, "count C1 "+want, "get", "count", "C1", "--addr", server)
+	}
+}
+
+func TestShelfShowsUnconfirmedUnits(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		page := shelf.Page{TotalItems: 1, TotalDifferences: 1}
+		if r.FormValue("differences") == "true" {
+			page.Differences = []event.Difference{
+				{Zone: "wall", Kind: event.DifferenceMissing, SKU: "mug", Units: 2, Expected: 6, Found: 4, Unconfirmed: 1}}
+		} else {
+			page.Items = []event.ShelfItem{
+				{SKU: "mug", Observed: true, Book: 6, Seen: 4, Zones: []event.ZoneTags{{Zone: "wall", Tags: 4}}, Unconfirmed: 1}}
+		}
+		w.Header().Set("Content-Type", "application/json")
+		ui.Printf(w, "%s", marshalAnswer(t, &shelf.ShelfAnswer{Location: "S1", Page: page}))
+	}))
+	defer server.Close()
+	checkOutput(t, `shelf S1  1 item, 1 difference
+		SKU  BOOK  SEEN  ZONES                                  COUNTED
+		mug     6     4  wall 4; 1 unconfirmed, still promised
+		ZONE  SKU  DIFFERENCE  ALERTED
+		wall  mug  2 missing: 6 expected, 4 found; 1 unconfirmed, still promised`, "get", "shelf", "S1", "--addr", server.URL)
+}
+
 func TestGetTag(t *testing.T) {
 	noon := state.TimeOf(time.Date(2026, 6, 1, 12, 0, 0, 0, time.Local))
 	for want, status := range map[string]rfid.TagStatus{

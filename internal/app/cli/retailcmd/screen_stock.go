@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/worklist"
+	"anabranch.dev/state"
 )
 
 // lineFormat words a record as a short label and a text. Without a label it is not shown.
@@ -26,6 +27,7 @@ var stockLines = map[string]lineFormat{
 	}),
 	"alert.withdrawn": describeAs(func(r *event.AlertRevised) (string, string) {
 		text := "the alert about " + cmp.Or(formatTags(r.Tags), r.Document, "goods without a document")
+		text = joinNonEmpty(text, ": ", cmp.Or(withdrawalReasons[r.Reason], r.Reason))
 		if r.Remaining > 0 {
 			text += fmt.Sprintf("; %d still unsold", r.Remaining)
 		}
@@ -54,6 +56,11 @@ var stockLines = map[string]lineFormat{
 		return "suggested", fmt.Sprintf("%s %s: %d here; nearby %d ordered online, %d asked for, %d searched for",
 			r.Kind, cmp.Or(r.SKU, fmt.Sprintf("%q", r.Query)), r.Here, r.Online, r.Asked, r.Searched) + formatConfidence(r.Confidence)
 	}),
+}
+
+var withdrawalReasons = map[string]string{
+	event.WithdrawnSold:      "sold, shipped or transferred",
+	event.WithdrawnSeenAgain: "seen in the store again",
 }
 
 func describeAs[T any](describe func(*T) (what, text string)) lineFormat {
@@ -105,7 +112,13 @@ func describeStockAlert(r *event.StockAlert) (what, text string) {
 	case event.AlertSupplyReduced, event.AlertSupplyDelayed, event.AlertSupplyOverdue:
 		return strings.TrimPrefix(r.Kind, "supply_"), fmt.Sprintf("%d × %s of supplier order %s; %d backordered", r.Quantity, product, r.Document, r.Expected)
 	case event.AlertUnsoldExit:
-		return "unsold", formatTags(orEmpty(r.Gate).Tags) + " left by " + cmp.Or(r.Zone, "the exit")
+		report := orEmpty(r.Gate)
+		text = formatTags(report.Tags) + " left by " + cmp.Or(r.Zone, "the exit")
+		return "unsold", joinNonEmpty(text, ": ", formatEvidence(report.Evidence))
+	case event.AlertTillsOffline:
+		return "POS offline", ui.Plural(r.Found, "departure") + " since the last sale; theft alerts are on hold"
+	case event.AlertCountIncomplete:
+		return "incomplete", describeIncompleteCount(r)
 	case event.AlertDeliveryMismatch:
 		for _, d := range orEmpty(r.Gate).Differences {
 			text = joinNonEmpty(text, "; ", fmt.Sprintf("%d × %s instead of %d", d.Found, d.SKU, d.Expected))
@@ -122,6 +135,35 @@ func describeStockAlert(r *event.StockAlert) (what, text string) {
 		return "price gap", product + ": " + text
 	}
 	return r.Kind, product
+}
+
+// formatEvidence is shorter than the evidence's own sentences, so that an alert fits on one line.
+func formatEvidence(e *event.ExitEvidence) string {
+	if e == nil {
+		return ""
+	}
+	text := ui.Plural(e.Reads, "read")
+	if e.RSSI != 0 {
+		text += fmt.Sprintf(" at up to %d dBm", int64(e.RSSI/state.One))
+	}
+	if e.EarlierSightings > 0 {
+		text += ", " + ui.Plural(e.EarlierSightings, "earlier sighting")
+	}
+	switch {
+	case e.WereTillsOffline:
+		text += "; waited " + formatSeconds(e.Waited) + " for the offline POS"
+	case e.Waited > 0:
+		text += "; waited " + formatSeconds(e.Waited) + " for late sales"
+	}
+	return text
+}
+
+func describeIncompleteCount(r *event.StockAlert) string {
+	if r.Expected == 0 {
+		return "count " + r.Document + " was abandoned or read no goods; stock is unchanged"
+	}
+	text := fmt.Sprintf("count %s read %d of %s", r.Document, r.Found, ui.Plural(r.Expected, "expected tag"))
+	return joinNonEmpty(text, "; count again, starting with ", r.Zone)
 }
 
 func formatOutlook(o event.Outlook) string {

@@ -1,0 +1,65 @@
+package retailcmd
+
+import (
+	"net/http"
+	"testing"
+	"time"
+
+	"anabranch.dev/internal/app/cli/clitest"
+	"anabranch.dev/operators/action"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/gate"
+	"anabranch.dev/state"
+)
+
+func TestGetSensors(t *testing.T) {
+	noon := state.TimeOf(time.Date(2026, 6, 1, 12, 0, 0, 0, time.Local))
+	for want, sensors := range map[string]*gate.Sensors{
+		`sensors S1
+		the POS appears to be offline since 2026-06-01 12:00:00; theft alerts are on hold
+		FIGURE             VALUE     BASIS
+		read rate          95.2 %    5 counts
+		POS delay          4m10s     80 matched sales
+		POS clock          45s slow  80 matched sales
+		alerts wait        6m0s      80 matched sales
+		alerts withdrawn   12.5 %    16 alerted tags
+		tags near an exit  3         1 listed below
+		EXIT  PAID PASSAGES  USUAL SIGNAL  IGNORED BELOW
+		door             80  -45 dBm       -62 dBm
+		NEAR EXIT  TAG  SKU  SIGHTINGS  SINCE                LAST
+		door       E2   mug         14  2026-06-01 11:00:00  2026-06-01 12:00:00`: {
+			Location: "S1", ReadRate: 952 * state.One / 1000, Counts: 5, MatchedSales: 80, TillDelay: 250 * state.Second,
+			ClockOffset: -45 * state.Second, AlertWait: 6 * state.Minute, OfflineSince: noon,
+			AlertedTags: 16, WithdrawnShare: state.One / 8, NearExitTotal: 3,
+			Exits: []gate.ExitSignals{{Zone: "door", Paid: 80, UsualSignal: -45, IgnoreBelow: -62}},
+			NearExit: []gate.NearbyTag{
+				{Tag: event.Tag{EPC: "E2", SKU: "mug"}, Zone: "door", Since: noon - state.Hour, Last: noon, Sightings: 14}}},
+		`sensors S1
+		FIGURE             VALUE  BASIS
+		read rate          -      0 counts
+		POS delay          -      0 matched sales
+		POS clock          -      0 matched sales
+		alerts wait        0s     0 matched sales
+		alerts withdrawn   -      0 alerted tags
+		tags near an exit  0
+		EXIT  PAID PASSAGES  USUAL SIGNAL  IGNORED BELOW
+		door              0  -             -`: {Location: "S1", Exits: []gate.ExitSignals{{Zone: "door"}}},
+	} {
+		server := clitest.ServeAnswer(t, http.StatusOK, marshalAnswer(t, sensors), nil)
+		checkOutput(t, want, "get", "sensors", "S1", "--addr", server)
+	}
+}
+
+func TestGetAlertShowsExitEvidence(t *testing.T) {
+	noon := state.TimeOf(time.Date(2026, 6, 1, 12, 0, 0, 0, time.Local))
+	report := &event.GateReport{Tags: []event.Tag{{EPC: "E2", SKU: "mug"}},
+		Evidence: &event.ExitEvidence{Because: "The exit read the tag once.", Time: noon - state.Minute, Reads: 1}}
+	doc := marshalAnswer(t, &action.Alert{ID: "d-1", State: action.StateOpen, Time: noon,
+		Stock: &event.StockAlert{Kind: event.AlertUnsoldExit, Location: "S1", Zone: "door", Gate: report}})
+	checkOutput(t, `alert d-1 open
+		unsold_exit at S1, sent 2026-06-01 12:00:00
+		1 × mug left by door: 1 read
+		passed at 2026-06-01 11:59:00. The exit read the tag once.
+		TAG  SKU
+		E2   mug`, "get", "alert", "d-1", "--addr", clitest.ServeAnswer(t, http.StatusOK, doc, nil))
+}
