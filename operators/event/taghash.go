@@ -8,8 +8,8 @@ import (
 
 // MaxHashedTags bounds a list of tag hashes. A list has four bytes for each tag, big endian, in any order.
 //
-// Limit (stores): RFID tags per SKU and location that are followed individually from one count to the next.
-// Beyond: Counts of the SKU are compared by their totals, so a small loss may stay unconfirmed.
+// No limit: every tag is still counted. With more tags per SKU and location, counts are compared by their totals, so a
+// small loss may stay unconfirmed.
 const MaxHashedTags = 1024
 
 const hashBytes = 4

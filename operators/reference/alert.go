@@ -29,6 +29,8 @@ const (
 )
 
 // maxAlertNames bounds an alert, and the work for it, if a whole catalogue has one placeholder as its GTIN.
+//
+// No limit: the alert says that there are more, and all of the master data is applied.
 const maxAlertNames = 8
 
 // Reported is a fault that has been alerted and still exists. Its row is the alert's kind.

@@ -38,6 +38,7 @@ type EarlyClaims struct {
 }
 
 const (
+	// No limit: a claim only stands in until the index has it, and an alert names half as many.
 	maxEarlyClaims = 2 * maxAlertNames
 	// claimGrace lets a code move from one record to another within a batch, in either order, without an alert.
 	claimGrace = state.Second / 2
