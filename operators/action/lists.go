@@ -169,6 +169,11 @@ func describeStockAlert(a *event.StockAlert, decimals int64) string {
 		return "The free stock is " + units(a.Here) + ", below the safety stock of " + units(a.SafetyStock) + "."
 	case event.AlertUnsoldExit:
 		return "Unsold goods have passed the exit. Tags: " + strconv.FormatInt(a.Found, 10) + "."
+	case event.AlertTillsOffline:
+		return "The POS appears to be offline, so theft alerts are on hold. Departures without a sale: " +
+			strconv.FormatInt(a.Found, 10) + "."
+	case event.AlertCountIncomplete:
+		return describeIncompleteCount(a)
 	case event.AlertDeliveryMismatch:
 		return "What passed the dock door differs from " + cmp.Or(a.Document, "every document") + "."
 	case event.AlertReplenish:
@@ -185,4 +190,16 @@ func describeStockAlert(a *event.StockAlert, decimals int64) string {
 		return "Supplier order " + a.Document + " has missed its date."
 	}
 	return a.Kind
+}
+
+func describeIncompleteCount(a *event.StockAlert) string {
+	if a.Expected == 0 {
+		return "Count " + a.Document + " was abandoned or read no goods, so stock is unchanged. Count again."
+	}
+	if a.Zone == "" {
+		return fmt.Sprintf("Count %s read only %d of %d expected tags. Check the handheld's uploads, and count again.",
+			a.Document, a.Found, a.Expected)
+	}
+	return fmt.Sprintf("Count %s read only %d of %d expected tags. Count the uncovered zones again, starting with %s.",
+		a.Document, a.Found, a.Expected, a.Zone)
 }
