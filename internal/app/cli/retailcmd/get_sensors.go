@@ -19,7 +19,7 @@ func renderSensors(s *gate.Sensors, w *ui.Page) {
 	for _, e := range s.Exits {
 		exits.AddRow(cmp.Or(e.Zone, "-"), e.Paid, formatSignal(e.UsualSignal), formatSignal(e.IgnoreBelow))
 	}
-	near := ui.NewTable("NEAR EXIT", "TAG", "SKU", ">SIGHTINGS", "SINCE", "LAST")
+	near := ui.NewTable("NEAR EXIT", "TAG", "SKU", ">SIGHTINGS", "SINCE", "LAST REPORTED")
 	for _, n := range s.NearExit {
 		near.AddRow(cmp.Or(n.Zone, "-"), n.Tag.EPC, nameItem(n.Tag.SKU, n.Tag.GTIN), n.Sightings,
 			formatLocalTime(n.Since), formatLocalTime(n.Last))

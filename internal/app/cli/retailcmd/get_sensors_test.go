@@ -26,7 +26,7 @@ func TestGetSensors(t *testing.T) {
 		tags near an exit  3         1 listed below
 		EXIT  PAID PASSAGES  USUAL SIGNAL  IGNORED BELOW
 		door             80  -45 dBm       -62 dBm
-		NEAR EXIT  TAG  SKU  SIGHTINGS  SINCE                LAST
+		NEAR EXIT  TAG  SKU  SIGHTINGS  SINCE                LAST REPORTED
 		door       E2   mug         14  2026-06-01 11:00:00  2026-06-01 12:00:00`: {
 			Location: "S1", ReadRate: 952 * state.One / 1000, Counts: 5, MatchedSales: 80, TillDelay: 250 * state.Second,
 			ClockOffset: -45 * state.Second, AlertWait: 6 * state.Minute, OfflineSince: noon,
