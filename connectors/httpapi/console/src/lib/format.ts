@@ -71,6 +71,11 @@ export function formatDuration(microseconds: number): string {
   return `${formatRounded(microseconds / unit.microseconds)}\u00a0${unit.name}`;
 }
 
+/** The API gives 0 for a signal strength that is not known. */
+export function formatSignal(dBm: Figure): string {
+  return Number(dBm) ? `${formatNumber(dBm)}\u00a0dBm` : "";
+}
+
 export function capitalise(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -20,6 +20,8 @@ const names = new Map(
     returns_not_taken: "Location does not accept returns",
     unsold_exit: "Unsold goods left the store",
     delivery_mismatch: "Delivery mismatch",
+    pos_offline: "POS offline",
+    count_incomplete: "Incomplete count",
     price_diverges: "Prices differ",
     execution: "Execution score",
     price_up: "Raise the price",

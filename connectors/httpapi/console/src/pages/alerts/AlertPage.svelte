@@ -15,6 +15,7 @@
   import Ref from "$ui/Ref.svelte";
   import Time from "$ui/Time.svelte";
   import Acknowledge from "./Acknowledge.svelte";
+  import ExitEvidence from "./ExitEvidence.svelte";
 
   let { id }: { id: string } = $props();
   const answer = new Poll(
@@ -42,6 +43,9 @@
           </Fact>
           {#if summary?.location}<Fact label={t("Location")}><Ref kind="place" id={summary.location} /></Fact>{/if}
           {#if alert.stock?.zone}<Fact label={t("Zone")}>{alert.stock.zone}</Fact>{/if}
+          {#if alert.stock?.kind === "count_incomplete"}<Fact label={t("Count")}>
+              <Ref kind="count" id={alert.stock.document} />
+            </Fact>{/if}
           {#if summary?.sku}<Fact label={t("Item")}><Ref kind="item" id={summary.sku} /></Fact>{/if}
           {#if summary?.customer}<Fact label={t("Customer")}><Ref kind="customer" id={summary.customer} /></Fact>{/if}
           {#if summary?.staff}<Fact label={t("Employee")}><Ref kind="staff" id={summary.staff} /></Fact>{/if}
@@ -56,6 +60,7 @@
               </li>{/each}
           </ul>
         </Card>{/if}
+      {#if alert.stock?.gate?.evidence}<ExitEvidence evidence={alert.stock.gate.evidence} />{/if}
       {#if alert.stock?.gate?.tags.length}<Card title={t("Goods at the gate")}>
           <ul class="divided">
             {#each alert.stock.gate.tags as tag, index (index)}<li class="inline spread">

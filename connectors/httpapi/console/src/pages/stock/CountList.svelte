@@ -1,5 +1,6 @@
 <script lang="ts">
   import { get } from "$lib/api";
+  import { formatShare } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
   import { t } from "$lib/translate";
@@ -25,7 +26,12 @@
       <Ref kind="place" id={count.location} />
     </Cell><Cell label={t("State")}>
       <Badge code={count.status} text={count.status === "open" ? t("In progress") : undefined} />
+      {#if count.incomplete}<Badge tone="warn" text={t("Incomplete")} />{/if}
     </Cell><Cell label={t("Started")}>
       <Time at={count.started} />
-    </Cell><Cell label={t("Tags read")} value={count.tags} />{/snippet}
+    </Cell><Cell label={t("Tags read")} value={count.tags} /><Cell
+      label={t("Read rate")}
+      numeric
+      value={count.read_rate ? formatShare(count.read_rate) : ""}
+    />{/snippet}
 </List>

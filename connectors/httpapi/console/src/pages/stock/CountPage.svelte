@@ -1,5 +1,6 @@
 <script lang="ts">
   import { get } from "$lib/api";
+  import { formatShare } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
 
@@ -9,6 +10,7 @@
   import Fact from "$ui/Fact.svelte";
   import Facts from "$ui/Facts.svelte";
   import Loaded from "$ui/Loaded.svelte";
+  import Notice from "$ui/Notice.svelte";
   import Page from "$ui/Page.svelte";
   import Ref from "$ui/Ref.svelte";
   import Time from "$ui/Time.svelte";
@@ -23,6 +25,26 @@
 <Page title={t("Count {id}", { id })}>
   <Loaded from={answer}>
     {#snippet children({ count, page })}
+      {#if count.incomplete}
+        <Notice tone="warn" title={t("This count is incomplete")}>
+          <p>
+            {#if count.status === "abandoned" || count.status === "empty"}
+              {t("Nothing was compared, and stock is unchanged.")}
+            {:else if count.uncovered_zones?.length}
+              {t("Count these zones again: {zones}.", { zones: count.uncovered_zones.join(", ") })}
+            {:else}
+              {t("A part of its scope was skipped, or an upload was lost.")}
+            {/if}
+          </p>
+          {#if count.unjudged}
+            <p>
+              {t("The missed tags of {count, plural, one {# item} other {# items}} are not written off.", {
+                count: count.unjudged,
+              })}
+            </p>
+          {/if}
+        </Notice>
+      {/if}
       <Card>
         <Facts>
           <Fact label={t("State")}>
@@ -31,10 +53,10 @@
             <Ref kind="place" id={count.location} />
           </Fact><Fact label={t("Started")}><Time at={count.started} /></Fact><Fact label={t("Ended")}>
             <Time at={count.ended} />
-          </Fact><Fact label={t("Tags read")} figure={count.tags} /><Fact
-            label={t("Discrepancies")}
-            figure={page.total_differences}
-          />
+          </Fact><Fact label={t("Tags read")} figure={count.tags} />{#if count.read_rate}<Fact
+              label={t("Read rate")}
+              figure={formatShare(count.read_rate)}
+            />{/if}<Fact label={t("Discrepancies")} figure={page.total_differences} />
         </Facts>
       </Card>
       <Card title={t("Counted items")}>

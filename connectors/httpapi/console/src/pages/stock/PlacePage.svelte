@@ -15,6 +15,7 @@
   import Tabs from "$ui/Tabs.svelte";
   import CountList from "./CountList.svelte";
   import Scores from "./Scores.svelte";
+  import Sensors from "./Sensors.svelte";
   import Shelves from "./Shelves.svelte";
   import StockList from "./StockList.svelte";
 
@@ -24,6 +25,7 @@
     ...(session.allows("/v1/stock") ? ["stock"] : []),
     ...(session.allows("/v1/shelves/{location}") ? ["shelves"] : []),
     ...(session.allows("/v1/counts") ? ["counts"] : []),
+    ...(session.allows("/v1/sensors/{location}") ? ["sensors"] : []),
     ...(session.allows("/v1/scores/{location}") ? ["scores"] : []),
   ];
   const view = $derived(route.query.view ?? views[0]);
@@ -44,9 +46,11 @@
           />{/if}{/snippet}
     </Loaded>
   </Card>
-  {#if view && session.hasPlace(id)}<Tabs name="view" codes={views} /><Card>
-      {#if view === "shelves"}<Shelves place={id} />{:else if view === "counts"}<CountList
-          places={[id]}
-        />{:else if view === "scores"}<Scores place={id} />{:else}<StockList places={[id]} />{/if}
-    </Card>{/if}
+  {#if view && session.hasPlace(id)}<Tabs name="view" codes={views} />{#if view === "sensors"}<Sensors
+        place={id}
+      />{:else}<Card>
+        {#if view === "shelves"}<Shelves place={id} />{:else if view === "counts"}<CountList
+            places={[id]}
+          />{:else if view === "scores"}<Scores place={id} />{:else}<StockList places={[id]} />{/if}
+      </Card>{/if}{/if}
 </Page>

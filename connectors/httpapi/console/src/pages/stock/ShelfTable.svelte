@@ -36,13 +36,18 @@
     />
     <Cell label={t("Finding")} wide>
       <div class="inline">
-        {#each item.differences as { kind, units, home }, index (index)}<Badge
-            code={kind}
-            text={describeDifference(kind, units, home)}
-          />{:else}<Badge
-            tone={item.observed ? "good" : "neutral"}
-            text={item.observed ? t("No discrepancy") : t("Not read yet")}
-          />{/each}
+        {#each item.differences as { kind, units, home, unconfirmed = 0 }, index (index)}
+          {#if units > unconfirmed}<Badge code={kind} text={describeDifference(kind, units - unconfirmed, home)} />{/if}
+        {:else}
+          {#if !item.unconfirmed}<Badge
+              tone={item.observed ? "good" : "neutral"}
+              text={item.observed ? t("No discrepancy") : t("Not read yet")}
+            />{/if}
+        {/each}
+        {#if item.unconfirmed}<Badge
+            tone="info"
+            text={t("{count, number} unconfirmed, still promised", { count: item.unconfirmed })}
+          />{/if}
       </div>
     </Cell>{/snippet}
 </Table><Pager next={page?.next} />

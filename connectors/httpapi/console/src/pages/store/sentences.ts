@@ -44,6 +44,12 @@ function describeGoods({ kind, sku, document: order = "", zone = "", home = "" }
       return t("The stock of {item} differs from system inventory.", { item });
     case "delivery_mismatch":
       return t("A delivery differs from its document.");
+    case "pos_offline":
+      return t("No sales are arriving from the POS, so theft alerts are on hold. Check its connection.");
+    case "count_incomplete":
+      return zone
+        ? t("A count has not covered {zone}. Count again.", { zone })
+        : t("A count is incomplete. Count again.");
     case "slow_seller":
       return t("{item} is selling slowly.", { item });
     case "return_late":
