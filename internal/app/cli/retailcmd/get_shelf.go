@@ -189,6 +189,9 @@ func describeSince(units int64) string {
 func formatZones(zones []event.ZoneTags) string {
 	var text string
 	for _, z := range zones {
+		if z.Zone == "" && len(zones) > 1 {
+			z.Zone = "(no zone)"
+		}
 		text = joinNonEmpty(text, ", ", joinNonEmpty(z.Zone, " ", strconv.FormatInt(z.Tags, 10)))
 	}
 	return text

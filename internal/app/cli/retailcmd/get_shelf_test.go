@@ -98,15 +98,16 @@ func TestShelfShowsUnconfirmedUnits(t *testing.T) {
 				{Zone: "wall", Kind: event.DifferenceMissing, SKU: "mug", Units: 2, Expected: 6, Found: 4, Unconfirmed: 1}}
 		} else {
 			page.Items = []event.ShelfItem{
-				{SKU: "mug", Observed: true, Book: 6, Seen: 4, Zones: []event.ZoneTags{{Zone: "wall", Tags: 4}}, Unconfirmed: 1}}
+				{SKU: "mug", Observed: true, Book: 6, Seen: 5, Unconfirmed: 1,
+					Zones: []event.ZoneTags{{Tags: 1}, {Zone: "wall", Tags: 4}}}}
 		}
 		w.Header().Set("Content-Type", "application/json")
 		ui.Printf(w, "%s", marshalAnswer(t, &shelf.ShelfAnswer{Location: "S1", Page: page}))
 	}))
 	defer server.Close()
 	checkOutput(t, `shelf S1  1 item, 1 difference
-		SKU  BOOK  SEEN  ZONES                                  COUNTED
-		mug     6     4  wall 4; 1 unconfirmed, still promised
+		SKU  BOOK  SEEN  ZONES  COUNTED
+		mug     6     5  (no zone) 1, wall 4; 1 unconfirmed, still promised
 		ZONE  SKU  DIFFERENCE  ALERTED
 		wall  mug  2 missing: 6 expected, 4 found; 1 unconfirmed, still promised`, "get", "shelf", "S1", "--addr", server.URL)
 }
