@@ -10,6 +10,9 @@
 
   let { page, empty }: { page?: Schemas["Shelf"]["page"]; empty: string } = $props();
 
+  const describeZone = ({ tags: count, zone }: { tags: number; zone: string }) =>
+    zone ? t("{count, number} at {zone}", { count, zone }) : t("{count, number} in an unknown zone", { count });
+
   function describeDifference(kind: string, count: number, home: string): string {
     const texts: Record<string, string> = {
       missing: t("{count, number} missing", { count }),
@@ -30,10 +33,7 @@
       label={t("Seen")}
       numeric
       value={item.observed ? item.seen : ""}
-    /><Cell
-      label={t("Where")}
-      value={item.zones.map((zone) => t("{count, number} at {zone}", { count: zone.tags, zone: zone.zone })).join(", ")}
-    />
+    /><Cell label={t("Where")} value={item.zones.map(describeZone).join(", ")} />
     <Cell label={t("Finding")} wide>
       <div class="inline">
         {#each item.differences as { kind, units, home, unconfirmed = 0 }, index (index)}
