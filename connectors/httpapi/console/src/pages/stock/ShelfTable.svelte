@@ -10,6 +10,9 @@
 
   let { page, empty }: { page?: Schemas["Shelf"]["page"]; empty: string } = $props();
 
+  const describeZone = ({ tags: count, zone }: { tags: number; zone: string }) =>
+    zone ? t("{count, number} at {zone}", { count, zone }) : t("{count, number} in an unknown zone", { count });
+
   function describeDifference(kind: string, count: number, home: string): string {
     const texts: Record<string, string> = {
       missing: t("{count, number} missing", { count }),
@@ -30,19 +33,21 @@
       label={t("Seen")}
       numeric
       value={item.observed ? item.seen : ""}
-    /><Cell
-      label={t("Where")}
-      value={item.zones.map((zone) => t("{count, number} at {zone}", { count: zone.tags, zone: zone.zone })).join(", ")}
-    />
+    /><Cell label={t("Where")} value={item.zones.map(describeZone).join(", ")} />
     <Cell label={t("Finding")} wide>
       <div class="inline">
-        {#each item.differences as { kind, units, home }, index (index)}<Badge
-            code={kind}
-            text={describeDifference(kind, units, home)}
-          />{:else}<Badge
-            tone={item.observed ? "good" : "neutral"}
-            text={item.observed ? t("No discrepancy") : t("Not read yet")}
-          />{/each}
+        {#each item.differences as { kind, units, home, unconfirmed = 0 }, index (index)}
+          {#if units > unconfirmed}<Badge code={kind} text={describeDifference(kind, units - unconfirmed, home)} />{/if}
+        {:else}
+          {#if !item.unconfirmed}<Badge
+              tone={item.observed ? "good" : "neutral"}
+              text={item.observed ? t("No discrepancy") : t("Not read yet")}
+            />{/if}
+        {/each}
+        {#if item.unconfirmed}<Badge
+            tone="info"
+            text={t("{count, number} unconfirmed, still promised", { count: item.unconfirmed })}
+          />{/if}
       </div>
     </Cell>{/snippet}
 </Table><Pager next={page?.next} />
