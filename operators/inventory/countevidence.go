@@ -82,8 +82,9 @@ func (v *comparison) weighSession(e *event.ItemCounted) *event.ItemCompared {
 // addCount puts the session before a balance's earlier counts, and corrects those.
 func (v *comparison) addCount(p *balanceCount, e *event.ItemCounted) {
 	first, _ := sightingsOf(e)
-	count := PastCount{Session: event.HashContent(nil, e.Scope.Session), Sighted: first, Gap: p.read, Came: max(0, p.lent),
-		MissRate: cmp.Or(e.MissRate, usualMissRate)}
+	_, deficit := v.sumDeficit(p.Balance)
+	count := PastCount{Session: event.HashContent(nil, e.Scope.Session), Sighted: first, Gap: p.read + deficit,
+		Came: max(0, p.lent), MissRate: cmp.Or(e.MissRate, usualMissRate)}
 	earlier := pastCounts(p.History)
 	tags, _ := v.tx.o.countedTags.Get(v.tx.c, operators.RowKey(v.location, p.Pool))
 	if len(earlier) > 0 && earlier[0].Session == count.Session { // as when the product of a GTIN has arrived since
@@ -229,15 +230,16 @@ func (v *comparison) bookSurplus(e *event.ItemCounted) (isBooked bool) {
 			continue
 		}
 		units := max(gap, -b.Added)
+		_, deficit := v.sumDeficit(b)
 		if gap >= 0 {
 			// The newest count may have missed some of it, but no more than is usual. More may be a loss since.
 			_, book := v.sumBook(b)
 			usualMisses := fixed.MulDiv(book, b.History[0].MissRate, state.One)
 			units = max(0, min(pastCounts(b.History).findSurplus(), b.History[0].Gap+usualMisses))
-			b.Gap = max(b.Gap, units)
+			b.Gap = max(b.Gap, units-deficit)
 		}
-		if units != 0 {
-			v.bookGap(b, units, at, e.Scope.Session)
+		if units < 0 || units >= max(1, deficit) { // a booking ends the whole deficit
+			v.bookGap(b, units-deficit, at, e.Scope.Session)
 			b.Added, isBooked = b.Added+units, true
 		}
 	}

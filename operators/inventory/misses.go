@@ -18,7 +18,8 @@ type PastCount struct {
 	Session uint64     `v:"session"` // a hash of its name
 	Zones   uint64     `v:"zones"`   // a hash of its zones; 0 if it has counted the whole balance
 	Sighted state.Time `v:"sighted"` // when it first saw the SKU
-	Gap     int64      `v:"gap"`     // the units known to have been there, minus the book
+	// Gap is the units known to have been there, minus the book. A deficit counts as a negative book.
+	Gap int64 `v:"gap"`
 	// Came is the units that came since, and whose tags no count has read yet. Those were not there to be missed.
 	Came int64 `v:"came"`
 	// Left is the units that left before the next count. No count can correct a miss of their tags.
@@ -35,8 +36,11 @@ type pastCounts []PastCount
 const (
 	// maxPastCounts is the number of bits in a tag's history; see tagHistory.
 	maxPastCounts = 8
-	// chanceOdds are the odds against chance at which a shortfall counts as real.
-	chanceOdds = 200
+	// chanceOdds are the odds against chance at which a shortfall counts as real. A single unit is lost more often
+	// than several, so its repeated absence needs less proof.
+	chanceOdds, singleUnitOdds = 200, 60
+	// A book is wrong from the start far more often. These odds apply once openingCounts have all shown the shortfall.
+	openingOdds, openingCounts = 20, 3
 	// A surplus is confirmed by two of the last surplusCounts that are surplusGap apart. A customer's own goods, or a
 	// delivery that is not recorded yet, are rarely there for both.
 	surplusCounts = 4
@@ -69,12 +73,23 @@ func (p pastCounts) findMissing(book, missingBefore int64, repeated tagHistory) 
 	missing := min(missingBefore, unread[min(1, len(p)-1)])
 	// The oldest losses come first, or they would make a new miss look like a part of one large loss.
 	for i := range slices.Backward(p) {
-		if short := unread[i] - missing; short > 0 && isBeyondChance(short, book-missing, chance[i]) {
+		if short := unread[i] - missing; short > 0 && isBeyondChance(short, book-missing, chance[i], p.findOdds(i, short)) {
 			usualMisses := fixed.MulDiv(max(0, book-unread[i]), chance[i], billion-chance[i])
 			missing += max(0, short-usualMisses)
 		}
 	}
 	return missing
+}
+
+// findOdds returns the odds against chance at which a shortfall is real, if the counts back to an earlier one all show it.
+func (p pastCounts) findOdds(earlier int, short int64) int64 {
+	switch {
+	case earlier == len(p)-1 && len(p) >= openingCounts:
+		return openingOdds
+	case earlier > 0 && short == 1:
+		return singleUnitOdds
+	}
+	return chanceOdds
 }
 
 // findSurplus returns how many units beyond the book two full counts have found.
@@ -113,7 +128,7 @@ func closeGap(gap, correction int64) int64 {
 
 // isBeyondChance reports whether it is too unlikely that at least so many of some units are missed, each with a chance.
 // It compares the two tails of the binomial distribution. Each term follows from its neighbour, starting at missed.
-func isBeyondChance(missed, units, chance int64) bool {
+func isBeyondChance(missed, units, chance, odds int64) bool {
 	const start = 1 << 20
 	units, chance = max(units, missed), max(chance, 1)
 	if missed <= fixed.MulDiv(units, chance, billion) {
@@ -124,7 +139,7 @@ func isBeyondChance(missed, units, chance int64) bool {
 		upper += term
 		term = fixed.MulDiv(term, (units-k)*chance, (k+1)*(billion-chance))
 	}
-	needed := upper * (chanceOdds - 1)
+	needed := upper * (odds - 1)
 	for k, term := missed, int64(start); k > 0 && term > 0; k-- {
 		term = fixed.MulDiv(term, k*(billion-chance), (units-k+1)*chance)
 		if needed -= term; needed <= 0 {

@@ -187,6 +187,23 @@ func (v *comparison) sumBook(b *Balance) (before, now int64) {
 	return before, now
 }
 
+// sumDeficit returns the units that a balance without stock had given out beyond its book before this call, and has now.
+func (v *comparison) sumDeficit(b *Balance) (before, now int64) {
+	bookBefore, book := v.sumBook(b)
+	for _, sh := range v.tx.shelves {
+		if !v.isShelfOf(b, sh) {
+			continue
+		}
+		if bookBefore == 0 {
+			before += sh.before.Found
+		}
+		if book == 0 {
+			now += sh.row.Found
+		}
+	}
+	return before, now
+}
+
 // estimateGaps returns, by balance, what is there minus the book: the last count carried forward,
 // as far as fixed readers allow.
 func (v *comparison) estimateGaps() []int64 {
@@ -301,8 +318,9 @@ func (v *comparison) carryForward(b *Balance) {
 		b.Gap, b.Unconfirmed, b.Added = 0, 0, 0
 		b.Taken, b.Overdrawn = nil, 0
 	}
-	b.History = pastCounts(b.History).afterBooking(came, correction)
 	if len(b.History) > 0 {
+		deficitBefore, deficit := v.sumDeficit(b)
+		b.History = pastCounts(b.History).afterBooking(came, correction+deficitBefore-deficit)
 		b.Left += max(0, -came)
 	}
 	b.Unconfirmed = clampUnits(b.Unconfirmed+min(0, correction+b.Gap-gap), 0, now+b.Gap)

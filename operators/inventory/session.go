@@ -277,6 +277,7 @@ func (v *comparison) bookGap(b *Balance, units int64, at state.Time, document st
 	if len(shelves) == 0 && units > 0 {
 		shelves = []*shelf{v.tx.resolveShelf(v.location, b.Pool)}
 	}
+	_, deficit := v.sumDeficit(b)
 	for i, loss := range spreadLoss(shelves, max(0, -units)) {
 		sh := shelves[i]
 		before, asOf := sh.row.balance(), max(at, sh.row.Counted)
@@ -289,7 +290,8 @@ func (v *comparison) bookGap(b *Balance, units int64, at state.Time, document st
 		v.tx.recorder.noteBooking(sh, before, counted, asOf, journal.Cause{Kind: journal.RFID, Document: document})
 		booked := sh.row.OnHand - before.OnHand
 		b.Gap -= booked
-		b.History = pastCounts(b.History).afterBooking(0, booked)
+		_, remaining := v.sumDeficit(b)
+		b.History, deficit = pastCounts(b.History).afterBooking(0, booked+deficit-remaining), remaining
 		b.followTaken(0, 0, -booked)
 	}
 }

@@ -113,3 +113,32 @@ func TestMissesOfDifferentScopesDontAddUp(t *testing.T) {
 		})
 	}
 }
+
+// Each sale leaves a deficit, and the next delivery only settles it. So the book never shows the unit.
+func TestSalesBeyondTheBookDontHideThatItIsTooLow(t *testing.T) {
+	s := openCountedStore(t, 2, 0)
+	s.units[0], s.units[1] = 1, 1 // item 1 keeps the counts from being empty
+	s.sendEvent("stock.counted", &event.StockCounted{SKU: nameItem(1), Location: "M", Quantity: 1, Document: "2"})
+	s.countDaily(readAll)
+	s.tellLines("sell receipt=R1\nline=1 sku=item-0 quantity=1 unit_price=9")
+	s.units[0]--
+	s.countDaily(readAll)
+	s.checkPromises("after the sale")
+	s.units[0]++
+	s.receiveUnits(1)
+	s.checkPromises("after the delivery")
+}
+
+func TestDeliveryThatWasSoldBeforeItsReceiptIsBookedOnce(t *testing.T) {
+	s := openCountedStore(t, 1, 1)
+	s.countDaily(readAll)
+	s.units[0] += 4
+	s.tellLines("sell receipt=R1\nline=1 sku=item-0 quantity=2 unit_price=9")
+	s.units[0] -= 2
+	s.countDaily(readAll)
+	s.receiveUnits(4)
+	for day := range 3 {
+		s.checkPromises(fmt.Sprint("day ", day))
+		s.countDaily(readAll)
+	}
+}
