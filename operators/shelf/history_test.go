@@ -2,6 +2,7 @@ package shelf_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -140,5 +141,25 @@ func TestDeliveryThatWasSoldBeforeItsReceiptIsBookedOnce(t *testing.T) {
 	for day := range 3 {
 		s.checkPromises(fmt.Sprint("day ", day))
 		s.countDaily(readAll)
+	}
+}
+
+// These are the examples of the manual.
+func TestShortfallsThatProveALoss(t *testing.T) {
+	for _, c := range []struct{ units, lost, counts int }{{3, 1, 2}, {12, 1, 3}, {2, 2, 1}, {12, 4, 1}} {
+		t.Run(fmt.Sprintf("%+v", c), func(t *testing.T) {
+			s := openCountedStore(t, 1+20, c.units)
+			missOneInTwenty := func(item, serial int) bool { return item == 0 || (item+serial+s.sessions)%20 != 0 }
+			for range 4 {
+				s.countDaily(missOneInTwenty)
+			}
+			s.units[0] -= c.lost
+			for count := 1; count <= c.counts; count++ {
+				s.countDaily(missOneInTwenty)
+				if isProved := !slices.Contains(s.listWrongItems(), 0); isProved != (count == c.counts) {
+					t.Errorf("after count %d: loss proved = %v", count, isProved)
+				}
+			}
+		})
 	}
 }
