@@ -508,3 +508,20 @@ func TestShieldedBuyerKeepsHerSale(t *testing.T) {
 	s.sendInputs(sellUnits(day, "S1", 1), readStray(day+minute, "A1"))
 	s.expectQuickAlert(day+20*minute, "A2")
 }
+
+// A theft in a lull and the next two buyers are three unpaid departures, but the buyers' sales are not due yet.
+func TestLullAtLateTillsIsNoOutage(t *testing.T) {
+	late := tills{delay: func(customer int) state.Time { return state.Time(15-customer*7%11) * minute }}
+	s := openNoisyShop(t)
+	s.sendArrivals(late.serveCustomers(hour, 40)...)
+	s.waitUntil(day)
+	alerts, outages := s.alerts, s.outages
+
+	arrivals := append(late.serveCustomers(day+14*minute, 12), onTime(carryOut(day, "B1")))
+	s.sendArrivals(slices.DeleteFunc(arrivals, func(a arrival) bool { return a.at > day+30*minute })...)
+	s.waitUntil(day + 30*minute)
+	s.expectStanding("half an hour after the theft", "B1")
+	if s.alerts != alerts+1 || s.outages != outages {
+		t.Errorf("%d alerts of thefts, and %d of offline tills; want 1 and 0", s.alerts-alerts, s.outages-outages)
+	}
+}

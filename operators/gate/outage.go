@@ -59,7 +59,7 @@ func (t *Tills) countOverdue(now state.Time) int64 {
 // areOffline needs a shorter run if sales are known to come later than an alert can wait, as with hourly uploads.
 func (t *Tills) areOffline(now state.Time) bool {
 	overdue := t.countOverdue(now)
-	return overdue >= offlineRun || overdue >= suspectRun && t.Delay.findWait() == maxWait
+	return overdue >= offlineRun || overdue >= suspectRun && t.Delay.exceedsWait()
 }
 
 // noteUnpaid counts an incident. One whose tag has only lost its sale to another is no sign of an outage.
@@ -147,8 +147,10 @@ func (o *Operator) findAlertTime(c operators.Context, in *Incident) state.Time {
 		return min(recheck, in.Arrived+maxOutageWait)
 	case t.countOverdue(now) >= suspectRun:
 		return min(recheck, latest)
-	case in.Arrived < t.Outage.Ended:
+	case in.Arrived < t.Outage.Ended && (in.WasOffline || t.Delay.exceedsWait()):
 		return t.Outage.CaughtUp
+	case in.Arrived < t.Outage.Ended:
+		return min(t.Outage.CaughtUp, in.Arrived+maxWait)
 	}
 	return 0
 }

@@ -20,6 +20,7 @@ type TillDelay struct {
 	PromptRun int64      `v:"prompt_run"` // sales since the last late one
 	LastLate  state.Time `v:"last_late"`  // its arrival
 	Longest   state.Time `v:"longest"`    // the greatest recent lateness
+	TooLate   int64      `v:"too_late"`   // counts down with each sale since one was later than an alert can wait
 }
 
 // TillClock learns how wrong the times of sales are. Customers leave soon after they have paid, but never before. So the
@@ -45,6 +46,8 @@ const (
 	salesMemory = 1024
 	// longestDecay is how many sales it takes to forget most of the longest lateness.
 	longestDecay = 64
+	// tooLateMemory is for how many sales a location remembers one that was later than maxWait.
+	tooLateMemory = 256
 	// Late tills are prompt again after a run of sales that is promptRuns times as long as usual, within these bounds.
 	promptRuns, shortestPromptRun, longestPromptRun = 4, 24, 256
 
@@ -62,6 +65,7 @@ func (d *TillDelay) addSale(lateness, arrived state.Time, isCatchingUp bool) {
 	if d.Sales++; d.Sales >= salesMemory {
 		d.Sales, d.Late = d.Sales/2, d.Late/2
 	}
+	d.TooLate = max(0, d.TooLate-1)
 	if lateness <= gatherDelay {
 		d.PromptRun++
 		d.Longest -= d.Longest / longestDecay
@@ -72,6 +76,9 @@ func (d *TillDelay) addSale(lateness, arrived state.Time, isCatchingUp bool) {
 	}
 	if arrived-d.LastLate > uploadGap && !isCatchingUp {
 		d.Late++
+	}
+	if lateness > maxWait {
+		d.TooLate = tooLateMemory
 	}
 	d.PromptRun, d.LastLate = 0, max(d.LastLate, arrived)
 	d.Longest = max(min(lateness, maxWait), d.Longest-d.Longest/longestDecay)
@@ -93,6 +100,9 @@ func (d *TillDelay) findWait() state.Time {
 	}
 	return min(2*d.Longest, maxWait)
 }
+
+// exceedsWait reports whether recent sales came later than an alert can wait.
+func (d *TillDelay) exceedsWait() bool { return d.TooLate > 0 && d.findWait() == maxWait }
 
 // addWalk takes the time from a sale's stamp to its tag's exit read.
 func (k *TillClock) addWalk(walk state.Time) {

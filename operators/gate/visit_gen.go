@@ -761,17 +761,18 @@ func (x *Tills) Visit(v state.Visitor) {
 
 func (x *TillDelay) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).Int(x.Sales).Int(x.Late).Int(x.PromptRun).Int(int64(x.LastLate)).Int(int64(x.Longest)))
+		e.End(e.Fields(6).Int(x.Sales).Int(x.Late).Int(x.PromptRun).Int(int64(x.LastLate)).Int(int64(x.Longest)).Int(x.TooLate))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(5).Int(&x.Sales).Int(&x.Late).Int(&x.PromptRun).Int((*int64)(&x.LastLate)).Int((*int64)(&x.Longest))
+		d.Fields(6).Int(&x.Sales).Int(&x.Late).Int(&x.PromptRun).Int((*int64)(&x.LastLate)).Int((*int64)(&x.Longest)).Int(&x.TooLate)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(45)
+		b.Add(54)
 	} else {
 		v.Int("sales", &x.Sales)
 		v.Int("late", &x.Late)
 		v.Int("prompt_run", &x.PromptRun)
 		v.Time("last_late", &x.LastLate)
 		v.Time("longest", &x.Longest)
+		v.Int("too_late", &x.TooLate)
 	}
 }
 
