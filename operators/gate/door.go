@@ -14,6 +14,8 @@ import (
 type Door struct {
 	Zone  string `v:"zone"`
 	Bands []Band `v:"bands"` // the weakest first
+
+	HasRSSI bool `v:"has_rssi"` // it has reported a signal strength
 }
 
 // Band counts the recent passages whose signals had about the same level.
@@ -52,6 +54,9 @@ const (
 	unsureBands   = 4
 	// muchWeakerBy is how many dB stronger a passage must be to take a sale from a single read at such a door.
 	muchWeakerBy = 18
+
+	// briefReads is the most reads of a passage that is ignored although its RSSI is missing.
+	briefReads = 2
 )
 
 func bandOf(s event.Signal) int64 { return s.Level() / bandWidth }
@@ -145,7 +150,13 @@ func (d *Door) forgetOldPassages() {
 // isFaint reports whether a passage's door ignores its signal.
 func (o *Operator) isFaint(c operators.Context, p *Passage) bool {
 	d := o.doors.Stored(c, p.Zone)
-	return d != nil && p.Signal.Reads > 0 && bandOf(p.Signal) < d.findThreshold()
+	if d == nil || p.Signal.Reads == 0 {
+		return false
+	}
+	if d.HasRSSI && p.Signal.RSSI == 0 && p.Signal.Reads > briefReads {
+		return false // its level is a guess, which says nothing beside measured ones
+	}
+	return bandOf(p.Signal) < d.findThreshold()
 }
 
 // isMuchWeaker reports whether a passage is a stray read in comparison with another, at a door that has yet to learn.
@@ -170,6 +181,7 @@ func (o *Operator) countAtDoor(c operators.Context, v *Verdict) {
 	}
 	d, _ := o.doors.Get(c, v.Passage.Zone)
 	d.Zone, d.Bands = v.Passage.Zone, slices.Clone(d.Bands)
+	d.HasRSSI = d.HasRSSI || v.Passage.Signal.RSSI != 0
 	if v.Outcome != 0 {
 		d.openBand(v.Band).addPassages(v.Outcome, -1)
 	}

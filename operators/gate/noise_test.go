@@ -525,3 +525,19 @@ func TestLullAtLateTillsIsNoOutage(t *testing.T) {
 		t.Errorf("%d alerts of thefts, and %d of offline tills; want 1 and 0", s.alerts-alerts, s.outages-outages)
 	}
 }
+
+// A missing RSSI counts as -60 dBm, which is below the threshold of a door with strong signals.
+func TestTheftWithoutRSSIAtAStrongExit(t *testing.T) {
+	s := openNoisyShop(t)
+	for i := range state.Time(40) {
+		at := hour + i*5*minute
+		s.sendInputs(sellUnits(at, "S1", 1), readAtExit(at+40*second, fmt.Sprint("A", int64(i)), -35, 6),
+			readAtExit(at+2*minute, fmt.Sprint("B", 100+int64(i)), -55, 1))
+	}
+	before := s.alerts
+	s.sendInputs(readAtExit(day, "B1", 0, 1), readAtExit(day+hour, "B2", 0, 6))
+	s.waitUntil(day + hour + second)
+	if s.alerts != before+1 || s.evidence.Reads != 6 {
+		t.Errorf("%d alerts, the last with %+v; want one, of the tag that was read 6 times", s.alerts-before, s.evidence)
+	}
+}

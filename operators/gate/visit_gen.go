@@ -365,15 +365,17 @@ func (x *Unmatched) Visit(v state.Visitor) {
 
 func (x *Door) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).String(x.Zone).Structs(e, len(x.Bands), func(i int) state.Visitable { return &x.Bands[i] }))
+		e.End(e.Fields(3).String(x.Zone).Structs(e, len(x.Bands), func(i int) state.Visitable { return &x.Bands[i] }).Bool(x.HasRSSI))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Zone)
 		state.VisitStructs(v, "bands", &x.Bands)
+		d.Fields(1).Bool(&x.HasRSSI)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(10+len(x.Zone)).AddStructs(len(x.Bands), func(i int) state.Visitable { return &x.Bands[i] })
+		b.Add(11+len(x.Zone)).AddStructs(len(x.Bands), func(i int) state.Visitable { return &x.Bands[i] })
 	} else {
 		v.String("zone", &x.Zone)
 		state.VisitStructs(v, "bands", &x.Bands)
+		v.Bool("has_rssi", &x.HasRSSI)
 	}
 }
 
