@@ -22,6 +22,7 @@ type Bursts struct {
 	// Mean and Deviation describe the levels of the earlier bursts, in 1/levelScale dB.
 	Mean      int64      `v:"mean"`
 	Deviation int64      `v:"deviation"`
+	Peak      int64      `v:"peak"`     // the highest of those levels, in dB
 	Reported  state.Time `v:"reported"` // when the gates last heard that the tag sits there
 }
 
@@ -52,6 +53,8 @@ const (
 	averagedBursts = 8
 	// A burst is unusual if it exceeds the mean by bandWidth plus so many mean deviations.
 	unusualDeviations = 3
+	// After so many bursts, one without RSSI that exceeds their peak by bandWidth is unusual too.
+	peakBursts = 8
 
 	// returnWalk is how long before its return an item was carried in.
 	returnWalk = 15 * state.Minute
@@ -67,6 +70,7 @@ func (b *Bursts) addRead(e *event.TagPassed, changedAt state.Time) {
 		b.Latest = b.Latest.Add(e.Signal)
 	default:
 		b.Earlier++
+		b.Peak = max(b.Peak, b.Latest.Level())
 		distance := b.Latest.Level()*levelScale - b.Mean
 		b.Mean += distance / min(b.Earlier, averagedBursts)
 		if b.Earlier > 1 {
@@ -83,7 +87,12 @@ func (b *Bursts) isStray() bool {
 
 // findUsualLevel returns the level of the strongest ordinary burst.
 func (b *Bursts) findUsualLevel() int64 {
-	return (b.Mean+unusualDeviations*b.Deviation)/levelScale + bandWidth
+	usual := (b.Mean + unusualDeviations*b.Deviation) / levelScale
+	if b.Earlier < peakBursts || b.Latest.RSSI != 0 {
+		return usual + bandWidth
+	}
+	// Small read counts have a wide deviation but, unlike RSSI, no outliers. The deviation alone would hide a theft.
+	return min(usual+bandWidth, b.Peak+bandWidth-1)
 }
 
 // selectExit makes Bursts those of the exit that has read the tag. Neighbouring exits read the same display in turn.

@@ -541,3 +541,15 @@ func TestTheftWithoutRSSIAtAStrongExit(t *testing.T) {
 		t.Errorf("%d alerts, the last with %+v; want one, of the tag that was read 6 times", s.alerts-before, s.evidence)
 	}
 }
+
+// Without RSSI a departure is only a few dB stronger than a display, which is read once or twice.
+func TestTheftOfADisplayWhoseSignalVaries(t *testing.T) {
+	s := openNoisyShop(t)
+	for i := range state.Time(20) {
+		s.sendInputs(readAtExit(hour+i*10*minute, "B1", 0, 1+int64(i%2)))
+	}
+	s.expectStanding("after three hours on display", "")
+	s.sendInputs(readAtExit(5*hour, "B1", 0, 6))
+	s.waitUntil(5*hour + second)
+	s.expectStanding("after its theft", "B1")
+}

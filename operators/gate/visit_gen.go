@@ -122,14 +122,14 @@ func OperatorSharedOf(o *Operator) OperatorShared {
 
 func (x *Bursts) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(9).String(x.Location).String(x.Zone).Int(int64(x.Since)).Int(int64(x.Began)).Struct(e, &x.Latest).Int(x.Earlier).Int(x.Mean).Int(x.Deviation).
-			Int(int64(x.Reported)))
+		e.End(e.Fields(10).String(x.Location).String(x.Zone).Int(int64(x.Since)).Int(int64(x.Began)).Struct(e, &x.Latest).Int(x.Earlier).Int(x.Mean).Int(x.Deviation).
+			Int(x.Peak).Int(int64(x.Reported)))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Location).String(&x.Zone).Int((*int64)(&x.Since)).Int((*int64)(&x.Began))
 		state.VisitStruct(v, "latest", &x.Latest)
-		d.Fields(4).Int(&x.Earlier).Int(&x.Mean).Int(&x.Deviation).Int((*int64)(&x.Reported))
+		d.Fields(5).Int(&x.Earlier).Int(&x.Mean).Int(&x.Deviation).Int(&x.Peak).Int((*int64)(&x.Reported))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(69+len(x.Location)+len(x.Zone)).AddStruct(true, &x.Latest)
+		b.Add(78+len(x.Location)+len(x.Zone)).AddStruct(true, &x.Latest)
 	} else {
 		v.String("location", &x.Location)
 		v.String("zone", &x.Zone)
@@ -139,6 +139,7 @@ func (x *Bursts) Visit(v state.Visitor) {
 		v.Int("earlier", &x.Earlier)
 		v.Int("mean", &x.Mean)
 		v.Int("deviation", &x.Deviation)
+		v.Int("peak", &x.Peak)
 		v.Time("reported", &x.Reported)
 	}
 }
