@@ -25,12 +25,15 @@ const (
 	clearPoints    = 3
 	neededPoints   = confirmReadings * clearPoints
 	confirmingTime = 2 * state.Minute // nobody passes by for so long, however weak the signal
+	// strongTime confirms a stay whose signal is still strong in the same scan, however few its readings.
+	strongTime = 40 * state.Second
 )
 
 // confirmStay notes the evidence of the newest second for a stay that does not count yet.
 func (m *Detector) confirmStay(strength state.Decimal, now state.Time) {
 	m.Lacking = max(0, m.Lacking-countPoints(strength))
-	if m.State == stateInside && now-m.Entered >= confirmingTime {
+	isStillStrong := strength >= state.One && now-max(m.Entered, m.Began) >= strongTime
+	if m.State == stateInside && (isStillStrong || now-m.Entered >= confirmingTime) {
 		m.Lacking = 0
 	}
 }

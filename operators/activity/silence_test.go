@@ -188,6 +188,8 @@ func TestSilenceAndUnknownStrengths(t *testing.T) {
 			"[visit.started 0 at 3600 visit.ended 0-200 at 3630]"},
 		{"passing three times, far away between", join(every(60, 0, 120, -58), every(60, 30, 90, -88)), "[]"},
 		{"barely strong enough", every(1, 0, 7, -68), "[visit.started 0 at 2 visit.withdrawn 0-0 at 280]"},
+		{"a minute inside, one ping in 10 s", every(10, 0, 60, -66),
+			"[visit.started 0 at 20 visit.ended 0-60 at 333]"},
 		{"lucky readings next door", join(every(20, 0, 100, -60), every(40, 120, 600, -84), every(40, 180, 600, -74)),
 			"[visit.started 0 at 20 visit.ended 0-100 at 400]"},
 		{"unknown strengths begin nothing",
