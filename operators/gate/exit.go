@@ -169,6 +169,7 @@ func (o *Operator) undoSales(c operators.Context, ret *Movement) {
 		left := o.clearCarriedIn(c, ret, units)
 		unread, units = unread-(units-left), left
 	}
+	guessed := int64(0)
 	switch {
 	case hasMore && units > 0:
 		operators.CountForgotten(c, "exit_comparisons", 1)
@@ -176,10 +177,10 @@ func (o *Operator) undoSales(c operators.Context, ret *Movement) {
 		for _, v := range others {
 			o.markReturned(c, v, ret.Time)
 		}
-		unread -= int64(len(others))
+		guessed = int64(len(others))
 	}
 	if isWeighed {
-		o.addOpenReturns(c, ret, unread)
+		o.addOpenReturns(c, ret, unread-guessed, guessed)
 	}
 }
 

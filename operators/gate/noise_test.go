@@ -553,3 +553,12 @@ func TestTheftOfADisplayWhoseSignalVaries(t *testing.T) {
 	s.waitUntil(5*hour + second)
 	s.expectStanding("after its theft", "B1")
 }
+
+// The return is first attributed to the tag that was sold last, but the counts keep finding another.
+func TestReturnThatWasAttributedToTheWrongTag(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendInputs(sellUnits(hour, "S1", 1), carryOut(hour+minute, "A1"),
+		sellUnits(6*day, "S1", 1), carryOut(6*day+minute, "A2"), returnUnit(7*day, ""))
+	s.sendInputs(slices.Concat(countTags(8*day, "A1"), countTags(10*day, "A1"))...)
+	s.expectQuickAlert(14*day, "A1")
+}

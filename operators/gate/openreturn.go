@@ -15,32 +15,61 @@ import (
 type OpenReturns struct {
 	Units int64      `v:"units"`
 	Last  state.Time `v:"last"`
+
+	// Guessed units were attributed to the tags that were sold last. An older tag takes one only if it is read twice.
+	Guessed int64 `v:"guessed"`
 }
 
 // Limit (stores): How long a return without EPCs waits for a count or shelf antenna to find its tag.
 // Beyond: The tag stays marked as sold, so its theft raises no alert.
 const openReturnsKept = 92 * state.Day
 
-func (o *Operator) addOpenReturns(c operators.Context, ret *Movement, units int64) {
-	if units == 0 {
+// FirstFound is when a sold tag was first read inside the location, while its SKU had guessed returns.
+type FirstFound struct {
+	Time state.Time `v:"time"`
+}
+
+// longestCustomerStay separates two reads of a tag that is in stock from two of one that a customer wears.
+const longestCustomerStay = 12 * state.Hour
+
+func (o *Operator) addOpenReturns(c operators.Context, ret *Movement, units, guessed int64) {
+	if units+guessed == 0 {
 		return
 	}
 	open, _ := o.openReturns.Get(c, ret.SKU)
-	o.openReturns.Set(c, ret.SKU, OpenReturns{Units: open.Units + units, Last: max(open.Last, ret.Time)})
+	open.Units, open.Guessed, open.Last = open.Units+units, open.Guessed+guessed, max(open.Last, ret.Time)
+	o.openReturns.Set(c, ret.SKU, open)
 }
 
 func (o *Operator) recordSoldTag(c operators.Context, e *event.TagFound) error {
 	open, known := o.openReturns.Get(c, e.Tag.SKU)
-	if !known || open.Last <= e.Sold {
+	switch {
+	case !known || open.Last <= e.Sold:
+		return nil
+	case open.Units > 0:
+		open.Units--
+	case o.isFoundAgain(c, e):
+		open.Guessed--
+	default:
 		return nil
 	}
-	if open.Units--; open.Units == 0 {
+	if open.Units+open.Guessed == 0 {
 		o.openReturns.Delete(c, e.Tag.SKU)
 	} else {
 		o.openReturns.Set(c, e.Tag.SKU, open)
 	}
 	o.Marked.Emit(c, e.Tag.EPC, &event.TagMarked{Time: open.Last})
 	return nil
+}
+
+// isFoundAgain notes the read of a sold tag, and reports whether there was one on an earlier day since its sale.
+func (o *Operator) isFoundAgain(c operators.Context, e *event.TagFound) bool {
+	first, known := o.firstFound.Get(c, e.Tag.EPC)
+	if !known || first.Time <= e.Sold {
+		o.firstFound.Set(c, e.Tag.EPC, FirstFound{Time: e.Time})
+		return false
+	}
+	return e.Time-first.Time > longestCustomerStay
 }
 
 // clearCarriedIn takes the suspect tags that passed just before a return for the returned goods, whose purchase the door

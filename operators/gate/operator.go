@@ -52,6 +52,7 @@ type Operator struct {
 	readRate    operators.Table[event.CountRated] `name:"read_rate" rows:"1" lifetime:"learnedKept"`
 	nearby      operators.Table[NearbyTag]        `name:"nearby" lifetime:"nearbyKept"`            // by EPC
 	openReturns operators.Table[OpenReturns]      `name:"open_returns" lifetime:"openReturnsKept"` // by SKU
+	firstFound  operators.Table[FirstFound]       `name:"first_found" lifetime:"openReturnsKept"`  // by EPC
 
 	docked     operators.Table[Ref]       `name:"docked" lifetime:"state.Day"`       // passages that were counted → load
 	loads      operators.Table[Load]      `name:"loads" lifetime:"freightKept"`      // by start and first tag

@@ -86,6 +86,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.readRate = operators.Keeps[event.CountRated](d, "read_rate", operators.MaxRows(1), operators.Lifetime(learnedKept))
 	o.nearby = operators.Keeps[NearbyTag](d, "nearby", operators.Lifetime(nearbyKept))
 	o.openReturns = operators.Keeps[OpenReturns](d, "open_returns", operators.Lifetime(openReturnsKept))
+	o.firstFound = operators.Keeps[FirstFound](d, "first_found", operators.Lifetime(openReturnsKept))
 	o.docked = operators.Keeps[Ref](d, "docked", operators.Lifetime(state.Day))
 	o.loads = operators.Keeps[Load](d, "loads", operators.Lifetime(freightKept))
 	o.lots = operators.Keeps[Lot](d, "lots", operators.Lifetime(freightKept))
@@ -620,14 +621,27 @@ func (x *Offer) Visit(v state.Visitor) {
 
 func (x *OpenReturns) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Int(x.Units).Int(int64(x.Last)))
+		e.End(e.Fields(3).Int(x.Units).Int(int64(x.Last)).Int(x.Guessed))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).Int(&x.Units).Int((*int64)(&x.Last))
+		d.Fields(3).Int(&x.Units).Int((*int64)(&x.Last)).Int(&x.Guessed)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(18)
+		b.Add(27)
 	} else {
 		v.Int("units", &x.Units)
 		v.Time("last", &x.Last)
+		v.Int("guessed", &x.Guessed)
+	}
+}
+
+func (x *FirstFound) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("time", &x.Time)
 	}
 }
 
