@@ -21,7 +21,12 @@ const (
 	// settlingTime is how long a new scan gets to hear all beacons, before it may change the zone.
 	settlingTime = 2 * state.Second
 
-	maxUploadDelay = 10 * state.Minute // older batches are a replay
+	// maxUploadDelay separates batches from a replay.
+	//
+	// Limit (customers): How long a visit waits for a phone's next batch of pings. The wait is shorter if the phone's
+	// earlier batches came sooner.
+	// Beyond (forgets late_beacon_pings): The visit ends early. Its further pings start no second visit.
+	maxUploadDelay = 10 * state.Minute
 	uploadSlack    = 10 * state.Second // uploads are not exactly regular
 	// maxNewestAge is how old the newest ping of a batch may be, without a sign that the phone's clock is slow.
 	maxNewestAge = state.Minute

@@ -24,7 +24,6 @@ func (tx *txn) isStaff() bool { return reference.IsStaff(tx.c, tx.o.StaffIndex, 
 const (
 	repeated = iota // it changes nothing
 	late            // it could have changed a final result
-	afterEnd        // it would have extended a visit that has ended
 	applied
 )
 
@@ -40,12 +39,13 @@ func (tx *txn) recordReading(t *Track, b *knownBeacon, p *beaconPlace, rssi stat
 		return applied
 	} else if tx.isRepeatedReading(row, at) {
 		return repeated
-	} else if tx.continuesCountedStay(row, at) {
-		return afterEnd
 	}
 	r := Reading{At: at, Beacon: t.addBeacon(b.row, b.Beacon), RSSI: rssi}
 	if r.Beacon < 0 {
 		operators.CountForgotten(c, "beacon_pings", 1)
+		return applied
+	}
+	if !known && tx.absorbReading(row, t, &r) {
 		return applied
 	}
 	if known && at <= t.Detector.Last {
@@ -123,11 +123,22 @@ func (tx *txn) isRepeatedReading(row string, at state.Time) bool {
 	})
 }
 
-// continuesCountedStay reports whether a new reading would have extended a visit that has ended. It must not begin
-// another. After a pass it may, because nothing was counted.
-func (tx *txn) continuesCountedStay(row string, at state.Time) bool {
+// absorbReading reports whether a new reading would have extended a visit that has ended. Neither it nor the readings
+// that follow it may begin another, so it moves [Stay.Closed]. After a pass they may, because nothing was counted.
+func (tx *txn) absorbReading(row string, t *Track, r *Reading) bool {
 	past, _ := tx.o.stays.Get(tx.c, row)
-	return slices.ContainsFunc(past.Stays, func(s Stay) bool { return !s.Passed && at > s.Last && at <= s.Closed })
+	i := slices.IndexFunc(past.Stays, func(s Stay) bool { return !s.Passed && r.At > s.Last && r.At <= s.Closed })
+	if i < 0 {
+		return false
+	}
+	operators.CountForgotten(tx.c, "late_beacon_pings", 1)
+	at := t.newSite(nil, tx.c.Level())
+	if closed := r.At + at.maxSilence; at.scaledStrength(r) >= state.One && closed > past.Stays[i].Closed {
+		stays := slices.Clone(past.Stays)
+		stays[i].Closed = closed
+		tx.o.stays.Set(tx.c, row, Stays{Stays: stays})
+	}
+	return true
 }
 
 // isRepeatedStay reports whether a stay is a past one whose pings came again. It can seem to

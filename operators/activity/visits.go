@@ -119,10 +119,6 @@ func (o *Visits) recordPing(c operators.Context, e *event.BeaconPing) error {
 		return operators.Rejectf(operators.CodeLate,
 			"the ping of beacon %s at %s arrived too late: the device's later pings are already processed",
 			operators.Public(b.row), c.EventTime())
-	case afterEnd:
-		return operators.Rejectf(operators.CodeLate,
-			"the ping of beacon %s at %s arrived too late: its visit has already ended; upload pings more often",
-			operators.Public(b.row), c.EventTime())
 	}
 	return nil
 }
