@@ -562,3 +562,15 @@ func TestReturnThatWasAttributedToTheWrongTag(t *testing.T) {
 	s.sendInputs(slices.Concat(countTags(8*day, "A1"), countTags(10*day, "A1"))...)
 	s.expectQuickAlert(14*day, "A1")
 }
+
+func TestFastClockIsNoDelayWhereSalesNameTags(t *testing.T) {
+	s := openNoisyShop(t)
+	for i := range state.Time(20) {
+		at, tag := hour+i*5*minute, fmt.Sprint("A", int64(i))
+		s.sendArrivals(arrival{at, sellUnits(at+4*minute, "S1", 1, tag)}, onTime(carryOut(at+40*second, tag)))
+	}
+	if learned := s.lookUpSensors(); learned.TillDelay != 0 || learned.ClockOffset < 3*minute {
+		t.Errorf("delay = %d s, offset = %d s; want 0 and about 240",
+			learned.TillDelay/second, learned.ClockOffset/second)
+	}
+}

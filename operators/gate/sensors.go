@@ -65,7 +65,9 @@ func (o *Operator) answerSensors(r operators.Reader, _ *operators.NoQuestion) (*
 	t := o.readTills(r)
 	s := &Sensors{Location: r.Key(), MatchedSales: t.Delay.Sales, AlertWait: roundToSeconds(t.Delay.findWait())}
 	s.ClockOffset = roundToSeconds(t.Clock.findOffset())
-	s.TillDelay = roundToSeconds(max(0, t.Clock.Lag+t.Clock.findOffset()))
+	if t.Clock.Lag != 0 { // prompt sales that name their tags show the clock, but no lag
+		s.TillDelay = roundToSeconds(max(0, t.Clock.Lag+t.Clock.findOffset()))
+	}
 	if t.areOffline(r.LogTime()) {
 		s.OfflineSince = t.Outage.Since
 	}
