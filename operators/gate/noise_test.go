@@ -508,3 +508,69 @@ func TestShieldedBuyerKeepsHerSale(t *testing.T) {
 	s.sendInputs(sellUnits(day, "S1", 1), readStray(day+minute, "A1"))
 	s.expectQuickAlert(day+20*minute, "A2")
 }
+
+// A theft in a lull and the next two buyers are three unpaid departures, but the buyers' sales are not due yet.
+func TestLullAtLateTillsIsNoOutage(t *testing.T) {
+	late := tills{delay: func(customer int) state.Time { return state.Time(15-customer*7%11) * minute }}
+	s := openNoisyShop(t)
+	s.sendArrivals(late.serveCustomers(hour, 40)...)
+	s.waitUntil(day)
+	alerts, outages := s.alerts, s.outages
+
+	arrivals := append(late.serveCustomers(day+14*minute, 12), onTime(carryOut(day, "B1")))
+	s.sendArrivals(slices.DeleteFunc(arrivals, func(a arrival) bool { return a.at > day+30*minute })...)
+	s.waitUntil(day + 30*minute)
+	s.expectStanding("half an hour after the theft", "B1")
+	if s.alerts != alerts+1 || s.outages != outages {
+		t.Errorf("%d alerts of thefts, and %d of offline tills; want 1 and 0", s.alerts-alerts, s.outages-outages)
+	}
+}
+
+// A missing RSSI counts as -60 dBm, which is below the threshold of a door with strong signals.
+func TestTheftWithoutRSSIAtAStrongExit(t *testing.T) {
+	s := openNoisyShop(t)
+	for i := range state.Time(40) {
+		at := hour + i*5*minute
+		s.sendInputs(sellUnits(at, "S1", 1), readAtExit(at+40*second, fmt.Sprint("A", int64(i)), -35, 6),
+			readAtExit(at+2*minute, fmt.Sprint("B", 100+int64(i)), -55, 1))
+	}
+	before := s.alerts
+	s.sendInputs(readAtExit(day, "B1", 0, 1), readAtExit(day+hour, "B2", 0, 6))
+	s.waitUntil(day + hour + second)
+	if s.alerts != before+1 || s.evidence.Reads != 6 {
+		t.Errorf("%d alerts, the last with %+v; want one, of the tag that was read 6 times", s.alerts-before, s.evidence)
+	}
+}
+
+// Without RSSI a departure is only a few dB stronger than a display, which is read once or twice.
+func TestTheftOfADisplayWhoseSignalVaries(t *testing.T) {
+	s := openNoisyShop(t)
+	for i := range state.Time(20) {
+		s.sendInputs(readAtExit(hour+i*10*minute, "B1", 0, 1+int64(i%2)))
+	}
+	s.expectStanding("after three hours on display", "")
+	s.sendInputs(readAtExit(5*hour, "B1", 0, 6))
+	s.waitUntil(5*hour + second)
+	s.expectStanding("after its theft", "B1")
+}
+
+// The return is first attributed to the tag that was sold last, but the counts keep finding another.
+func TestReturnThatWasAttributedToTheWrongTag(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendInputs(sellUnits(hour, "S1", 1), carryOut(hour+minute, "A1"),
+		sellUnits(6*day, "S1", 1), carryOut(6*day+minute, "A2"), returnUnit(7*day, ""))
+	s.sendInputs(slices.Concat(countTags(8*day, "A1"), countTags(10*day, "A1"))...)
+	s.expectQuickAlert(14*day, "A1")
+}
+
+func TestFastClockIsNoDelayWhereSalesNameTags(t *testing.T) {
+	s := openNoisyShop(t)
+	for i := range state.Time(20) {
+		at, tag := hour+i*5*minute, fmt.Sprint("A", int64(i))
+		s.sendArrivals(arrival{at, sellUnits(at+4*minute, "S1", 1, tag)}, onTime(carryOut(at+40*second, tag)))
+	}
+	if learned := s.lookUpSensors(); learned.TillDelay != 0 || learned.ClockOffset < 3*minute {
+		t.Errorf("delay = %d s, offset = %d s; want 0 and about 240",
+			learned.TillDelay/second, learned.ClockOffset/second)
+	}
+}

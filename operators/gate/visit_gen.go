@@ -86,6 +86,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.readRate = operators.Keeps[event.CountRated](d, "read_rate", operators.MaxRows(1), operators.Lifetime(learnedKept))
 	o.nearby = operators.Keeps[NearbyTag](d, "nearby", operators.Lifetime(nearbyKept))
 	o.openReturns = operators.Keeps[OpenReturns](d, "open_returns", operators.Lifetime(openReturnsKept))
+	o.firstFound = operators.Keeps[FirstFound](d, "first_found", operators.Lifetime(openReturnsKept))
 	o.docked = operators.Keeps[Ref](d, "docked", operators.Lifetime(state.Day))
 	o.loads = operators.Keeps[Load](d, "loads", operators.Lifetime(freightKept))
 	o.lots = operators.Keeps[Lot](d, "lots", operators.Lifetime(freightKept))
@@ -122,14 +123,14 @@ func OperatorSharedOf(o *Operator) OperatorShared {
 
 func (x *Bursts) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(9).String(x.Location).String(x.Zone).Int(int64(x.Since)).Int(int64(x.Began)).Struct(e, &x.Latest).Int(x.Earlier).Int(x.Mean).Int(x.Deviation).
-			Int(int64(x.Reported)))
+		e.End(e.Fields(10).String(x.Location).String(x.Zone).Int(int64(x.Since)).Int(int64(x.Began)).Struct(e, &x.Latest).Int(x.Earlier).Int(x.Mean).Int(x.Deviation).
+			Int(x.Peak).Int(int64(x.Reported)))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Location).String(&x.Zone).Int((*int64)(&x.Since)).Int((*int64)(&x.Began))
 		state.VisitStruct(v, "latest", &x.Latest)
-		d.Fields(4).Int(&x.Earlier).Int(&x.Mean).Int(&x.Deviation).Int((*int64)(&x.Reported))
+		d.Fields(5).Int(&x.Earlier).Int(&x.Mean).Int(&x.Deviation).Int(&x.Peak).Int((*int64)(&x.Reported))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(69+len(x.Location)+len(x.Zone)).AddStruct(true, &x.Latest)
+		b.Add(78+len(x.Location)+len(x.Zone)).AddStruct(true, &x.Latest)
 	} else {
 		v.String("location", &x.Location)
 		v.String("zone", &x.Zone)
@@ -139,6 +140,7 @@ func (x *Bursts) Visit(v state.Visitor) {
 		v.Int("earlier", &x.Earlier)
 		v.Int("mean", &x.Mean)
 		v.Int("deviation", &x.Deviation)
+		v.Int("peak", &x.Peak)
 		v.Time("reported", &x.Reported)
 	}
 }
@@ -365,15 +367,17 @@ func (x *Unmatched) Visit(v state.Visitor) {
 
 func (x *Door) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).String(x.Zone).Structs(e, len(x.Bands), func(i int) state.Visitable { return &x.Bands[i] }))
+		e.End(e.Fields(3).String(x.Zone).Structs(e, len(x.Bands), func(i int) state.Visitable { return &x.Bands[i] }).Bool(x.HasRSSI))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Zone)
 		state.VisitStructs(v, "bands", &x.Bands)
+		d.Fields(1).Bool(&x.HasRSSI)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(10+len(x.Zone)).AddStructs(len(x.Bands), func(i int) state.Visitable { return &x.Bands[i] })
+		b.Add(11+len(x.Zone)).AddStructs(len(x.Bands), func(i int) state.Visitable { return &x.Bands[i] })
 	} else {
 		v.String("zone", &x.Zone)
 		state.VisitStructs(v, "bands", &x.Bands)
+		v.Bool("has_rssi", &x.HasRSSI)
 	}
 }
 
@@ -617,14 +621,27 @@ func (x *Offer) Visit(v state.Visitor) {
 
 func (x *OpenReturns) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Int(x.Units).Int(int64(x.Last)))
+		e.End(e.Fields(3).Int(x.Units).Int(int64(x.Last)).Int(x.Guessed))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).Int(&x.Units).Int((*int64)(&x.Last))
+		d.Fields(3).Int(&x.Units).Int((*int64)(&x.Last)).Int(&x.Guessed)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(18)
+		b.Add(27)
 	} else {
 		v.Int("units", &x.Units)
 		v.Time("last", &x.Last)
+		v.Int("guessed", &x.Guessed)
+	}
+}
+
+func (x *FirstFound) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("time", &x.Time)
 	}
 }
 
@@ -761,17 +778,18 @@ func (x *Tills) Visit(v state.Visitor) {
 
 func (x *TillDelay) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).Int(x.Sales).Int(x.Late).Int(x.PromptRun).Int(int64(x.LastLate)).Int(int64(x.Longest)))
+		e.End(e.Fields(6).Int(x.Sales).Int(x.Late).Int(x.PromptRun).Int(int64(x.LastLate)).Int(int64(x.Longest)).Int(x.TooLate))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(5).Int(&x.Sales).Int(&x.Late).Int(&x.PromptRun).Int((*int64)(&x.LastLate)).Int((*int64)(&x.Longest))
+		d.Fields(6).Int(&x.Sales).Int(&x.Late).Int(&x.PromptRun).Int((*int64)(&x.LastLate)).Int((*int64)(&x.Longest)).Int(&x.TooLate)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(45)
+		b.Add(54)
 	} else {
 		v.Int("sales", &x.Sales)
 		v.Int("late", &x.Late)
 		v.Int("prompt_run", &x.PromptRun)
 		v.Time("last_late", &x.LastLate)
 		v.Time("longest", &x.Longest)
+		v.Int("too_late", &x.TooLate)
 	}
 }
 
