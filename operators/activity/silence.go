@@ -16,6 +16,9 @@ const (
 	// out of the door, the end of a visit is still known within five minutes.
 	maxSilence      = 260 * state.Second
 	districtSilence = 5 * state.Minute // districts have gaps between their beacons
+	// In the background, Android apps commonly scan for 10 seconds every five minutes. A stay waits for that next scan
+	// while its scans are brief, and none has come sooner.
+	briefScan, backgroundSilence = 12 * state.Second, 330 * state.Second
 	// learningTime is how long a stay must last until its pauses show how the phone scans.
 	learningTime = 2 * state.Minute
 	// settlingTime is how long a new scan gets to hear all beacons, before it may change the zone.
@@ -58,10 +61,17 @@ func (m *Detector) lastNear() state.Time {
 // deadline returns the last event time at which a reading continues what the detector has seen.
 func (m *Detector) deadline(at *site) state.Time {
 	near := m.lastNear()
+	if m.mayScanInBackground(at) {
+		return near + backgroundSilence
+	}
 	if !m.isPresent() || near-m.Entered < learningTime {
 		return near + at.maxSilence
 	}
 	return near + min(at.minSilence+2*m.Pause, at.maxSilence)
+}
+
+func (m *Detector) mayScanInBackground(at *site) bool {
+	return m.Last-m.Began <= briefScan && m.isConfirmed() && (m.Entered >= m.Began || m.Pause > at.maxSilence)
 }
 
 // noteDelay learns from a ping how long the device holds its pings back. The least delay comes from a wrong

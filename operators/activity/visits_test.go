@@ -206,7 +206,7 @@ func TestKeptOfDevice(t *testing.T) {
 	}
 	for range 200 {
 		hear(5)
-		if _, err := rig.Step(5 * state.Minute); err != nil {
+		if _, err := rig.Step(6 * state.Minute); err != nil {
 			t.Fatal(err)
 		}
 	}
