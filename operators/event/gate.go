@@ -58,6 +58,8 @@ type GoodsBooked struct {
 	Time     state.Time `v:"time"`
 	Arrives  state.Time `v:"arrives"` // of an inbound transfer, if dated
 	EPCs     []string   `v:"epcs"`
+
+	IsTotal bool `v:"total" since:"feature.ExitEvidence" rare:"true"` // a sale that may come again with another quantity
 }
 
 // Kinds of [GoodsBooked].

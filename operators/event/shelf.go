@@ -121,7 +121,7 @@ type CountRated struct {
 	Expected int64      `v:"expected"`
 	Missed   int64      `v:"missed"`
 	Sessions int64      `v:"sessions"`
-	Time     state.Time `v:"time"`     // the end of the latest session
+	Time     state.Time `v:"time"` // the end of the latest session
 
 	Zones  []string    `v:"zones"`  // of a session, whose Doubts replace those of these zones; empty: the whole location
 	Doubts []ZoneDoubt `v:"doubts"` // oldest first

@@ -2644,11 +2644,20 @@ func (x *ExchangeRateMissing) Visit(v state.Visitor) {
 func (x *GoodsBooked) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).Uint(x.ID).String(x.Kind).String(x.SKU).String(x.Document).Int(x.Quantity).Int(int64(x.Time)).Int(int64(x.Arrives)).Strings(e, x.EPCs))
+		if e.Level() >= feature.ExitEvidence && (x.IsTotal) {
+			e.End(e.Fields(1).Bool(x.IsTotal))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(7).Uint(&x.ID).String(&x.Kind).String(&x.SKU).String(&x.Document).Int(&x.Quantity).Int((*int64)(&x.Time)).Int((*int64)(&x.Arrives))
 		state.VisitStrings(v, "epcs", &x.EPCs)
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsTotal)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(56 + len(x.Kind) + len(x.SKU) + len(x.Document)).AddStrings(x.EPCs)
+		if b.Level() >= feature.ExitEvidence && (x.IsTotal) {
+			b.Add(1)
+		}
 	} else {
 		v.Uint("id", &x.ID)
 		v.String("kind", &x.Kind)
@@ -2658,6 +2667,9 @@ func (x *GoodsBooked) Visit(v state.Visitor) {
 		v.Time("time", &x.Time)
 		v.Time("arrives", &x.Arrives)
 		state.VisitStrings(v, "epcs", &x.EPCs)
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.IsTotal) {
+			v.Bool("total", &x.IsTotal)
+		}
 	}
 }
 

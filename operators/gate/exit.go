@@ -89,6 +89,8 @@ func (o *Operator) canCover(c operators.Context, m *Movement, p *Passage) bool {
 		return m.Kind == event.BookedSale && m.Time <= p.Time && p.Time <= min(m.Until, m.Time+faintWalk)
 	case m.Kind != event.BookedSale && p.Time < m.Time-o.readPolicy(c).DockWait:
 		return false // the evening's parcels don't explain the morning's theft
+	case p.Time < m.Arrived && m.isBetweenTimes(p, o.readPolicy(c)):
+		return false
 	}
 	return m.From <= p.Time && p.Time <= m.Until
 }

@@ -109,6 +109,9 @@ func (o *Operator) recordMovement(c operators.Context, e *event.GoodsBooked) err
 	isWeighed := m.Kind == event.BookedSale && c.Level() >= feature.ExitEvidence
 	if isWeighed {
 		m.Until += findLingerSpan(rules)
+		if !e.IsTotal { // which must get the same row each time
+			o.allowForTimeZone(c, m)
+		}
 	}
 	before, known := o.tableOf(m.Kind).Get(c, m.rowKey())
 	if isWeighed {
@@ -132,7 +135,7 @@ func (o *Operator) recordMovement(c operators.Context, e *event.GoodsBooked) err
 	o.saveMovement(c, m)
 	switch m.Kind {
 	case event.BookedReturn:
-		o.undoSales(c, m)
+		o.undoSales(c, o.readTills(c).Clock.correctReturn(m, c.LogTime()))
 	case event.BookedSale, event.BookedShipment, event.BookedTransferOut:
 		o.offerCover(c, m)
 	}

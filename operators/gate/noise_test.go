@@ -574,3 +574,44 @@ func TestFastClockIsNoDelayWhereSalesNameTags(t *testing.T) {
 			learned.TillDelay/second, learned.ClockOffset/second)
 	}
 }
+
+func TestTillInTheWrongTimeZone(t *testing.T) {
+	for _, offset := range []state.Time{-2 * hour, -3 * hour, -8 * hour} {
+		t.Run(fmt.Sprint(int64(offset/hour), " hours"), func(t *testing.T) {
+			s, slow := openNoisyShop(t), tills{delay: promptTills.delay, offset: offset}
+			s.sendArrivals(slow.serveCustomers(9*hour, 100)...)
+			s.waitUntil(day)
+			before := s.alerts
+			s.sendArrivals(slow.serveCustomers(day+9*hour, 50)...)
+			s.expectQuickAlert(day+14*hour, "A1")
+			s.sendArrivals(slow.serveCustomers(day+14*hour+10*minute, 50)...)
+			if learned := s.lookUpSensors().ClockOffset; s.alerts != before+1 || max(learned-offset, offset-learned) > minute {
+				t.Errorf("%d alerts on the second day, and an offset of %d s; want one alert", s.alerts-before, learned/second)
+			}
+			if !slices.Contains(strings.Fields(s.joinStanding()), "A1") {
+				t.Error("a later sale has withdrawn the theft's alert")
+			}
+		})
+	}
+}
+
+func TestSalesThatAreHoursLateExplainNoTheftMeanwhile(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendArrivals(promptTills.serveCustomers(hour, 20)...)
+	s.expectQuickAlert(day+4*hour, "A1")
+	for i := range state.Time(8) { // the exit has missed their buyers
+		s.sendArrivals(arrival{day + 8*hour, sellUnits(day+i*minute, "S1", 1)})
+	}
+	s.waitUntil(2 * day)
+	s.expectStanding("after the sales", "A1")
+}
+
+func TestTillsThatAreAlwaysVeryLate(t *testing.T) {
+	late := tills{delay: func(int) state.Time { return 40 * minute }}
+	s := openNoisyShop(t)
+	s.sendArrivals(late.serveCustomers(hour, 96)...)
+	const theft = day + 2*hour + minute
+	arrivals := append(late.serveCustomers(day, 96), onTime(carryOut(theft, "B1")))
+	s.sendArrivals(slices.DeleteFunc(arrivals, func(a arrival) bool { return a.at > theft+90*minute })...)
+	s.expectStanding("90 minutes after the theft", "B1")
+}

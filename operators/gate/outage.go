@@ -15,6 +15,8 @@ type Outage struct {
 	Since  state.Time `v:"since"`  // arrival of the first of them
 	Latest []Arrival  `v:"latest"` // of the last offlineRun of them
 
+	Sold state.Time `v:"sold"` // the time of the newest sale that has shortened a run
+
 	Ended    state.Time `v:"ended"`     // when the tills last came back
 	CaughtUp state.Time `v:"caught_up"` // until when their stored sales may still arrive
 	Alerted  state.Time `v:"alerted"`
@@ -120,6 +122,7 @@ func (o *Operator) noteSale(c operators.Context, at state.Time) {
 		t.Outage.Ended, t.Outage.CaughtUp = now, max(t.Outage.CaughtUp, now+wait)
 	}
 	run := &t.Outage
+	run.Sold = max(run.Sold, at)
 	for len(run.Latest) > 0 && run.Latest[0].Time <= walkedOut {
 		run.Latest = run.Latest[1:]
 	}
@@ -137,8 +140,14 @@ func (o *Operator) findAlertTime(c operators.Context, in *Incident) state.Time {
 	if due := min(in.Arrived+t.Delay.findWait(), latest); now < due {
 		return due
 	}
+	// Tills that are always very late never stop looking offline. But their sales move on past the incident.
+	if in.Overtaken == 0 && t.Delay.exceedsWait() && t.Outage.Sold > in.Until+catchUpWait {
+		in.Overtaken = now
+	}
 	recheck := now + min(max((now-in.Arrived)/recheckShare, shortestRecheck), longestRecheck)
 	switch {
+	case in.Overtaken != 0 && now >= in.Overtaken+catchUpWait:
+		return 0
 	case t.areOffline(now):
 		if now-t.Outage.Since >= shortestOutage {
 			in.WasOffline = true

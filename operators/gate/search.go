@@ -198,6 +198,9 @@ func (s *seeker) findRecentEnd(p *Passage) state.Time {
 		return p.Time
 	}
 	slowness := max(0, -s.o.readTills(s.c).Clock.findOffset())
+	if slowness > longestLinger { // such sales end after their arrival
+		slowness = 0
+	}
 	return p.Time + max(0, findLingerSpan(s.o.readPolicy(s.c))-slowness)
 }
 

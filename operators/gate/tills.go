@@ -29,6 +29,8 @@ type TillClock struct {
 	Lag  state.Time `v:"lag"`  // the moving average of a sale's arrival minus its time
 	Walk state.Time `v:"walk"` // the third shortest of a block of walks, which two chance matches can't change
 
+	Unplaced int64 `v:"unplaced"` // recent sales that arrived hours after their stamp, and explained no tag there
+
 	Walks  int64      `v:"walks"` // in the current block, whose three shortest follow
 	First  state.Time `v:"first"`
 	Second state.Time `v:"second"`
@@ -150,7 +152,11 @@ func (o *Operator) correctSale(c operators.Context, m *Movement) {
 		offset += offsetMargin
 	}
 	m.Time = min(stamp-offset, m.Arrived)
-	m.From, m.Offset = min(stamp-fastClockTolerance, m.Time-tillSkew), stamp-m.Time
+	m.From = min(stamp-fastClockTolerance, m.Time-tillSkew)
+	if m.Time-stamp > longestLinger { // the stamp is known to be hours off
+		m.From = m.Time - maxWait
+	}
+	m.Offset = stamp - m.Time
 }
 
 // learnFromSale takes the first sale that explains a tag at an exit. arrived is 0 if the sale came at an unknown time
@@ -161,6 +167,10 @@ func (o *Operator) learnFromSale(c operators.Context, v *Verdict, stamp, arrived
 	}
 	v.IsTimed = true
 	t, walk := *o.readTills(c), v.Passage.Time-stamp
+	if arrived-stamp > longestLinger && walk <= longestLinger && t.Clock.placeOldSale() {
+		o.tills.Set(c, "", t)
+		return
+	}
 	t.Clock.addWalk(walk)
 	// A tag that left before the sale may be a thief's, or that of a customer who came back to pay.
 	if walk+t.Clock.findOffset() >= leastWalk {

@@ -35,6 +35,8 @@ type pastCounts []PastCount
 
 const (
 	// maxPastCounts is the number of bits in a tag's history; see tagHistory.
+	//
+	// No limit: a loss that was proved stays, and eight counts in a row prove any other at a usual read rate.
 	maxPastCounts = 8
 	// chanceOdds are the odds against chance at which a shortfall counts as real. A single unit is lost more often
 	// than several, so its repeated absence needs less proof.

@@ -162,6 +162,7 @@ func (o *Booking) notifyGates(c operators.Context, t *total) {
 		e.Kind = event.BookedShipment
 	case event.StepSold: // a named tag is marked as sold, and must not cover a second one
 		e.Kind, e.Quantity = event.BookedSale, int64(t.Unnamed/state.One)
+		e.IsTotal = c.Level() >= feature.ExitEvidence
 	default:
 		return
 	}
