@@ -168,7 +168,7 @@ func describeStockAlert(a *event.StockAlert, decimals int64) string {
 	case event.AlertBelowSafety:
 		return "The free stock is " + units(a.Here) + ", below the safety stock of " + units(a.SafetyStock) + "."
 	case event.AlertUnsoldExit:
-		return "Unsold goods have passed the exit. Tags: " + strconv.FormatInt(a.Found, 10) + "."
+		return "Unsold goods have passed the exit. Tags: " + strconv.FormatInt(a.Found, 10) + "." + describeWait(a.Gate)
 	case event.AlertTillsOffline:
 		return "The POS appears to be offline, so theft alerts are on hold. Departures without a sale: " +
 			strconv.FormatInt(a.Found, 10) + "."
@@ -190,6 +190,18 @@ func describeStockAlert(a *event.StockAlert, decimals int64) string {
 		return "Supplier order " + a.Document + " has missed its date."
 	}
 	return a.Kind
+}
+
+// describeWait tells staff that the goods left well before the alert, so that nobody is stopped at the door for it.
+func describeWait(report *event.GateReport) string {
+	if report == nil || report.Evidence == nil || report.Evidence.Waited < state.Minute {
+		return ""
+	}
+	minutes := int64(report.Evidence.Waited / state.Minute)
+	if report.Evidence.WereTillsOffline {
+		return fmt.Sprintf(" The alert waited %d min for the offline POS.", minutes)
+	}
+	return fmt.Sprintf(" The alert waited %d min for late sales.", minutes)
 }
 
 func describeIncompleteCount(a *event.StockAlert) string {

@@ -4,10 +4,19 @@ import (
 	"testing"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 func TestDescribeSensorAlerts(t *testing.T) {
+	unsold := func(e *event.ExitEvidence) *event.StockAlert {
+		return &event.StockAlert{Kind: event.AlertUnsoldExit, Found: 2, Gate: &event.GateReport{Evidence: e}}
+	}
+	const passed = "Unsold goods have passed the exit. Tags: 2."
 	for want, alert := range map[string]*event.StockAlert{
+		passed: unsold(&event.ExitEvidence{Waited: 59 * state.Second}),
+		passed + " The alert waited 9 min for late sales.": unsold(&event.ExitEvidence{Waited: 570 * state.Second}),
+		passed + " The alert waited 120 min for the offline POS.": unsold(
+			&event.ExitEvidence{Waited: 2 * state.Hour, WereTillsOffline: true}),
 		"The POS appears to be offline, so theft alerts are on hold. Departures without a sale: 6.": {
 			Kind: event.AlertTillsOffline, Found: 6},
 		"Count C1 was abandoned or read no goods, so stock is unchanged. Count again.": {
