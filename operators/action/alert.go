@@ -31,6 +31,9 @@ type Alert struct {
 	Stock *event.StockAlert `v:"stock" since:"feature.StockAlertLookup"` // of a stock alert, which has no offer, trigger or candidates
 
 	Execution *event.ExecutionAlert `v:"execution" since:"feature.PlaceScores" rare:"true"` // in place of Stock
+
+	// For a withdrawn `unsold_exit`, why its last tags were withdrawn: `sold` or `seen_again`.
+	WithdrawalReason string `v:"withdrawal_reason" since:"feature.ExitEvidence" rare:"true"`
 }
 
 func (a *Alert) isOpenAt(now state.Time) bool { return a.State == StateOpen && now <= a.Offer.Valid }

@@ -40,6 +40,8 @@ type AlertOwner struct {
 	Withdrawn bool                 `v:"withdrawn" since:"feature.StockAlertLookup"`
 
 	Execution *event.ExecutionAlert `v:"execution" since:"feature.PlaceScores" rare:"true"` // in place of Stock
+
+	WithdrawalReason string `v:"withdrawal_reason" since:"feature.ExitEvidence" rare:"true"` // of its last tags
 }
 
 const (

@@ -54,7 +54,7 @@ func (o *AlertRouter) readKeptAlert(r operators.Reader) *Alert {
 		a.State, a.Outcome, a.Staff = StateAcknowledged, kept.Answer.Outcome, kept.Answer.Staff
 	}
 	if kept.Withdrawn {
-		a.State = StateWithdrawn
+		a.State, a.WithdrawalReason = StateWithdrawn, kept.WithdrawalReason
 	} else if a.Outcome != "" {
 		a.State = StateAnswered
 	}
@@ -88,7 +88,7 @@ func (o *AlertRouter) reviseStockAlert(c operators.Context, e *event.AlertRegist
 	case r == nil:
 		stock.Found, gate.Tags = e.Extended.Remaining, slices.Concat(gate.Tags, e.Extended.Tags)
 	case r.Remaining == 0:
-		kept.Withdrawn = true
+		kept.Withdrawn, kept.WithdrawalReason = true, r.Reason // gates give no reason below feature.ExitEvidence
 	default:
 		stock.Found, gate.Tags = r.Remaining, slices.DeleteFunc(slices.Clone(gate.Tags), func(t event.Tag) bool {
 			return slices.ContainsFunc(r.Tags, func(gone event.Tag) bool { return gone.EPC == t.EPC })

@@ -113,8 +113,11 @@ func (x *Alert) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockAlertLookup {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Execution != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Execution != nil || x.WithdrawalReason != "") {
 			e.End(e.Fields(1).Optional(e, x.Execution != nil, x.Execution))
+		}
+		if e.Level() >= feature.ExitEvidence && (x.WithdrawalReason != "") {
+			e.End(e.Fields(1).String(x.WithdrawalReason))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.ID).Int((*int64)(&x.Time)).String(&x.State).String(&x.Outcome).String(&x.Staff)
@@ -130,6 +133,9 @@ func (x *Alert) Visit(v state.Visitor) {
 		if d.Level() >= feature.PlaceScores && d.VisitsRare(false) {
 			state.VisitOptional(v, "execution", &x.Execution)
 		}
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			d.Fields(1).String(&x.WithdrawalReason)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(64+len(x.ID)+len(x.State)+len(x.Outcome)+len(x.Staff)+len(x.Purpose)+len(x.Segment)).AddStruct(true, &x.Offer).AddStruct(true, &x.Trigger).
 			AddStructs(len(x.Candidates), func(i int) state.Visitable { return &x.Candidates[i] }).
@@ -138,8 +144,11 @@ func (x *Alert) Visit(v state.Visitor) {
 		if b.Level() >= feature.StockAlertLookup {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Execution != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Execution != nil || x.WithdrawalReason != "") {
 			b.Add(5).AddStruct(x.Execution != nil, x.Execution)
+		}
+		if b.Level() >= feature.ExitEvidence && (x.WithdrawalReason != "") {
+			b.Add(5 + len(x.WithdrawalReason))
 		}
 	} else {
 		v.String("id", &x.ID)
@@ -157,8 +166,11 @@ func (x *Alert) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockAlertLookup {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Execution != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Execution != nil || x.WithdrawalReason != "") {
 			state.VisitOptional(v, "execution", &x.Execution)
+		}
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.WithdrawalReason != "") {
+			v.String("withdrawal_reason", &x.WithdrawalReason)
 		}
 	}
 }
@@ -520,8 +532,11 @@ func (x *AlertOwner) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockAlertLookup {
 			e.End(e.Fields(4).Optional(e, x.Stock != nil, x.Stock).Int(int64(x.Sent)).Optional(e, x.Answer != nil, x.Answer).Bool(x.Withdrawn))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Execution != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Execution != nil || x.WithdrawalReason != "") {
 			e.End(e.Fields(1).Optional(e, x.Execution != nil, x.Execution))
+		}
+		if e.Level() >= feature.ExitEvidence && (x.WithdrawalReason != "") {
+			e.End(e.Fields(1).String(x.WithdrawalReason))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Customer).String(&x.First)
@@ -534,13 +549,19 @@ func (x *AlertOwner) Visit(v state.Visitor) {
 		if d.Level() >= feature.PlaceScores && d.VisitsRare(false) {
 			state.VisitOptional(v, "execution", &x.Execution)
 		}
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			d.Fields(1).String(&x.WithdrawalReason)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(10 + len(x.Customer) + len(x.First))
 		if b.Level() >= feature.StockAlertLookup {
 			b.Add(20).AddStruct(x.Stock != nil, x.Stock).AddStruct(x.Answer != nil, x.Answer)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Execution != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Execution != nil || x.WithdrawalReason != "") {
 			b.Add(5).AddStruct(x.Execution != nil, x.Execution)
+		}
+		if b.Level() >= feature.ExitEvidence && (x.WithdrawalReason != "") {
+			b.Add(5 + len(x.WithdrawalReason))
 		}
 	} else {
 		v.String("customer", &x.Customer)
@@ -551,8 +572,11 @@ func (x *AlertOwner) Visit(v state.Visitor) {
 			state.VisitOptional(v, "answer", &x.Answer)
 			v.Bool("withdrawn", &x.Withdrawn)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Execution != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Execution != nil || x.WithdrawalReason != "") {
 			state.VisitOptional(v, "execution", &x.Execution)
+		}
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.WithdrawalReason != "") {
+			v.String("withdrawal_reason", &x.WithdrawalReason)
 		}
 	}
 }
