@@ -40,6 +40,8 @@ type GuideAlert struct {
 	Document  string       `json:"document,omitempty" doc:"the document of a stock alert; for a missed deadline, the order"`
 	Zone      string       `json:"zone,omitempty" doc:"for an RFID alert: the zone to search"`
 	Home      string       `json:"home,omitempty" doc:"for misplaced goods: the zone where they belong"`
+
+	Passed time.Time `json:"passed,omitzero" doc:"for unsold goods whose alert waited for late sales: when they passed the exit"`
 }
 
 const (
@@ -141,6 +143,9 @@ func (a *guideAPI) describeAlert(ctx context.Context, item *action.AlertItem, co
 	case alert.Stock != nil:
 		s := alert.Stock
 		shown.SKU, shown.Document, shown.Zone, shown.Home = s.SKU, s.Document, s.Zone, s.Home
+		if g := s.Gate; g != nil && g.Evidence != nil && g.Evidence.Waited > 0 {
+			shown.Passed = route.WallTime(g.Evidence.Time)
+		}
 		shown.Elsewhere = listPlaces(route.MapBodies(s.Places, func(p event.StockThere) event.StockNear { return event.StockNear{Location: p.Location} }))
 	case served != nil && (alert.Purpose == event.PurposeService || served.allowsAdviceOn(alert.Offer.Facts.SKU)): // they may have withdrawn their consent since
 		facts := &alert.Offer.Facts
