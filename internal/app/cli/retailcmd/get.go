@@ -33,7 +33,7 @@ var lookupViews = map[string]cli.LookupView{
 	"worklist":    {Print: viewOf(renderWorklist), Example: "sanlitun"},
 	"shelf":       {Print: printListing, Example: "sanlitun --differences", Sets: []string{"after", "limit"}},
 	"count":       {Print: printListing, Example: "sanlitun-2026-06-01 --zone window", Sets: []string{"after", "limit"}},
-	"sensors":     {Print: viewOf(renderSensors), Example: "sanlitun"},
+	"sensors":     {Print: viewOf(renderSensors), Example: "boutique"},
 }
 
 func newGetStock() *cobra.Command {

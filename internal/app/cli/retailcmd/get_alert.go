@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/internal/app/cli/api"
 	"anabranch.dev/internal/app/cli/ui"
 	"anabranch.dev/operators/action"
+	"anabranch.dev/operators/event"
 )
 
 func newGetAlert() *cobra.Command {
@@ -51,10 +52,15 @@ func renderAlert(a *action.Alert, w *ui.Page) {
 
 func renderStockAlert(a *action.Alert, w *ui.Page) {
 	s := a.Stock
-	_, text := describeStockAlert(s)
-	w.Printf("%s at %s, sent %s\n%s\n", s.Kind, joinNonEmpty(s.Location, "/", s.Pool), formatLocalTime(a.Time), text)
+	w.Printf("%s at %s, sent %s\n", s.Kind, joinNonEmpty(s.Location, "/", s.Pool), formatLocalTime(a.Time))
 	if e := orEmpty(s.Gate).Evidence; e != nil {
-		w.Printf("passed at %s. %s\n", formatLocalTime(e.Time), e.Because)
+		w.Printf("%s at %s\n%s\n", describeDeparture(s), formatLocalTime(e.Time), explainExit(s.Gate))
+	} else {
+		_, text := describeStockAlert(s)
+		w.Printf("%s\n", text)
+	}
+	if a.WithdrawalReason != "" {
+		w.Printf("withdrawn: %s\n", describeWithdrawal(a.WithdrawalReason))
 	}
 	tags := ui.NewTable("TAG", "SKU")
 	for _, t := range orEmpty(s.Gate).Tags {
@@ -65,4 +71,17 @@ func renderStockAlert(a *action.Alert, w *ui.Page) {
 		places.AddRow(p.Location, p.Pool, p.ATP)
 	}
 	w.PrintFilledTables(tags, places)
+}
+
+// explainExit words the evidence of a report that has some.
+func explainExit(report *event.GateReport) string {
+	text := "evidence"
+	if len(report.Tags) > 1 {
+		text += " for the strongest tag"
+	}
+	text += ": " + report.Evidence.Because
+	if n := report.Evidence.EarlierSightings; n > 0 {
+		text += " The exit had read the tag on " + ui.Plural(n, "earlier occasion") + "."
+	}
+	return text
 }

@@ -24,7 +24,11 @@ func renderSensors(s *gate.Sensors, w *ui.Page) {
 		near.AddRow(cmp.Or(n.Zone, "-"), n.Tag.EPC, nameItem(n.Tag.SKU, n.Tag.GTIN), n.Sightings,
 			formatLocalTime(n.Since), formatLocalTime(n.Last))
 	}
-	w.PrintFilledTables(tabulateLearned(s), exits, near)
+	w.PrintFilledTables(tabulateLearned(s), exits)
+	if len(s.Exits) > 0 {
+		w.Println("a signal is the peak RSSI (-60 dBm if the reader reports none), plus 3 dB for each doubling of the reads")
+	}
+	w.PrintFilledTables(near)
 }
 
 // tabulateLearned shows no value for a figure without data, because a 0 would look like a measurement.
@@ -39,8 +43,12 @@ func tabulateLearned(s *gate.Sensors) *ui.Table {
 	addRow("read rate", formatShare(s.ReadRate), s.Counts, "count")
 	addRow("POS delay", formatSeconds(s.TillDelay), s.MatchedSales, "matched sale")
 	addRow("POS clock", describeClock(s.ClockOffset), s.MatchedSales, "matched sale")
-	t.AddRow("alerts wait", formatSeconds(s.AlertWait), ui.Plural(s.MatchedSales, "matched sale"))
-	addRow("alerts withdrawn", formatShare(s.WithdrawnShare), s.AlertedTags, "alerted tag")
+	wait := formatSeconds(s.AlertWait)
+	if s.OfflineSince != 0 {
+		wait = "on hold"
+	}
+	t.AddRow("theft alerts wait", wait, ui.Plural(s.MatchedSales, "matched sale"))
+	addRow("theft alerts withdrawn", formatShare(s.WithdrawnShare), s.AlertedTags, "alerted tag")
 	listed := ""
 	if int64(len(s.NearExit)) < s.NearExitTotal {
 		listed = fmt.Sprintf("%d listed below", len(s.NearExit))

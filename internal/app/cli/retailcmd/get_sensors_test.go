@@ -17,15 +17,16 @@ func TestGetSensors(t *testing.T) {
 	for want, sensors := range map[string]*gate.Sensors{
 		`sensors S1
 		the POS appears to be offline since 2026-06-01 12:00:00; theft alerts are on hold
-		FIGURE             VALUE     BASIS
-		read rate          95.2 %    5 counts
-		POS delay          4m10s     80 matched sales
-		POS clock          45s slow  80 matched sales
-		alerts wait        6m0s      80 matched sales
-		alerts withdrawn   12.5 %    16 alerted tags
-		tags near an exit  3         1 listed below
+		FIGURE                  VALUE     BASIS
+		read rate               95.2 %    5 counts
+		POS delay               4m10s     80 matched sales
+		POS clock               45s slow  80 matched sales
+		theft alerts wait       on hold   80 matched sales
+		theft alerts withdrawn  12.5 %    16 alerted tags
+		tags near an exit       3         1 listed below
 		EXIT  PAID PASSAGES  USUAL SIGNAL  IGNORED BELOW
 		door             80  -45 dBm       -62 dBm
+		a signal is the peak RSSI (-60 dBm if the reader reports none), plus 3 dB for each doubling of the reads
 		NEAR EXIT  TAG  SKU  SIGHTINGS  SINCE                LAST REPORTED
 		door       E2   mug         14  2026-06-01 11:00:00  2026-06-01 12:00:00`: {
 			Location: "S1", ReadRate: 952 * state.One / 1000, Counts: 5, MatchedSales: 80, TillDelay: 250 * state.Second,
@@ -35,15 +36,17 @@ func TestGetSensors(t *testing.T) {
 			NearExit: []gate.NearbyTag{
 				{Tag: event.Tag{EPC: "E2", SKU: "mug"}, Zone: "door", Since: noon - state.Hour, Last: noon, Sightings: 14}}},
 		`sensors S1
-		FIGURE             VALUE  BASIS
-		read rate          -      0 counts
-		POS delay          -      0 matched sales
-		POS clock          -      0 matched sales
-		alerts wait        0s     0 matched sales
-		alerts withdrawn   -      0 alerted tags
-		tags near an exit  0
+		FIGURE                  VALUE  BASIS
+		read rate               -      0 counts
+		POS delay               -      0 matched sales
+		POS clock               -      0 matched sales
+		theft alerts wait       6m0s   0 matched sales
+		theft alerts withdrawn  -      0 alerted tags
+		tags near an exit       0
 		EXIT  PAID PASSAGES  USUAL SIGNAL  IGNORED BELOW
-		door              0  -             -`: {Location: "S1", Exits: []gate.ExitSignals{{Zone: "door"}}},
+		door              0  -             -
+		a signal is the peak RSSI (-60 dBm if the reader reports none), plus 3 dB for each doubling of the reads`: {
+			Location: "S1", AlertWait: 6 * state.Minute, Exits: []gate.ExitSignals{{Zone: "door"}}},
 	} {
 		server := clitest.ServeAnswer(t, http.StatusOK, marshalAnswer(t, sensors), nil)
 		checkOutput(t, want, "get", "sensors", "S1", "--addr", server)
@@ -58,8 +61,20 @@ func TestGetAlertShowsExitEvidence(t *testing.T) {
 		Stock: &event.StockAlert{Kind: event.AlertUnsoldExit, Location: "S1", Zone: "door", Gate: report}})
 	checkOutput(t, `alert d-1 open
 		unsold_exit at S1, sent 2026-06-01 12:00:00
-		1 × mug left by door: 1 read
-		passed at 2026-06-01 11:59:00. The exit read the tag once.
+		1 × mug left by door at 2026-06-01 11:59:00
+		evidence: The exit read the tag once.
 		TAG  SKU
 		E2   mug`, "get", "alert", "d-1", "--addr", clitest.ServeAnswer(t, http.StatusOK, doc, nil))
+
+	report.Tags, report.Evidence.EarlierSightings = append(report.Tags, event.Tag{EPC: "E3", SKU: "mug"}), 2
+	doc = marshalAnswer(t, &action.Alert{ID: "d-1", State: action.StateWithdrawn, WithdrawalReason: event.WithdrawnSeenAgain,
+		Time: noon, Stock: &event.StockAlert{Kind: event.AlertUnsoldExit, Location: "S1", Zone: "door", Gate: report}})
+	checkOutput(t, `alert d-1 withdrawn
+		unsold_exit at S1, sent 2026-06-01 12:00:00
+		2 × mug left by door at 2026-06-01 11:59:00
+		evidence for the strongest tag: The exit read the tag once. The exit had read the tag on 2 earlier occasions.
+		withdrawn: seen in the store again
+		TAG  SKU
+		E2   mug
+		E3   mug`, "get", "alert", "d-1", "--addr", clitest.ServeAnswer(t, http.StatusOK, doc, nil))
 }

@@ -99,7 +99,11 @@ func (l *listing) renderTables(w *ui.Page) {
 			book, seen = i.Book, i.Seen+i.Since
 		}
 		zones := joinNonEmpty(formatZones(i.Zones), "; ", describeSince(i.Since))
-		zones = joinNonEmpty(zones, "; ", describeUnconfirmed(i.Unconfirmed))
+		separator := "; "
+		if l.Count == nil { // a shelf includes the unconfirmed units, while a session shows only what it has read
+			separator = "; includes "
+		}
+		zones = joinNonEmpty(zones, separator, describeUnconfirmed(i.Unconfirmed))
 		items.AddRow(nameItem(i.SKU, i.GTIN), book, seen, zones, formatOptionalTime("", i.Counted))
 	}
 	differences := ui.NewTable("ZONE", "SKU", "DIFFERENCE", "ALERTED")

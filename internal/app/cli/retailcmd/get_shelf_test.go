@@ -107,7 +107,7 @@ func TestShelfShowsUnconfirmedUnits(t *testing.T) {
 	defer server.Close()
 	checkOutput(t, `shelf S1  1 item, 1 difference
 		SKU  BOOK  SEEN  ZONES  COUNTED
-		mug     6     5  (no zone) 1, wall 4; 1 unconfirmed, still promised
+		mug     6     5  (no zone) 1, wall 4; includes 1 unconfirmed, still promised
 		ZONE  SKU  DIFFERENCE  ALERTED
 		wall  mug  2 missing: 6 expected, 4 found; 1 unconfirmed, still promised`, "get", "shelf", "S1", "--addr", server.URL)
 }

@@ -27,7 +27,7 @@ var stockLines = map[string]lineFormat{
 	}),
 	"alert.withdrawn": describeAs(func(r *event.AlertRevised) (string, string) {
 		text := "the alert about " + cmp.Or(formatTags(r.Tags), r.Document, "goods without a document")
-		text = joinNonEmpty(text, ": ", cmp.Or(withdrawalReasons[r.Reason], r.Reason))
+		text = joinNonEmpty(text, ": ", describeWithdrawal(r.Reason))
 		if r.Remaining > 0 {
 			text += fmt.Sprintf("; %d still unsold", r.Remaining)
 		}
@@ -58,9 +58,14 @@ var stockLines = map[string]lineFormat{
 	}),
 }
 
-var withdrawalReasons = map[string]string{
-	event.WithdrawnSold:      "sold, shipped or transferred",
-	event.WithdrawnSeenAgain: "seen in the store again",
+func describeWithdrawal(reason string) string {
+	switch reason {
+	case event.WithdrawnSold:
+		return "sold, shipped or transferred"
+	case event.WithdrawnSeenAgain:
+		return "seen in the store again"
+	}
+	return reason
 }
 
 func describeAs[T any](describe func(*T) (what, text string)) lineFormat {
@@ -112,9 +117,7 @@ func describeStockAlert(r *event.StockAlert) (what, text string) {
 	case event.AlertSupplyReduced, event.AlertSupplyDelayed, event.AlertSupplyOverdue:
 		return strings.TrimPrefix(r.Kind, "supply_"), fmt.Sprintf("%d × %s of supplier order %s; %d backordered", r.Quantity, product, r.Document, r.Expected)
 	case event.AlertUnsoldExit:
-		report := orEmpty(r.Gate)
-		text = formatTags(report.Tags) + " left by " + cmp.Or(r.Zone, "the exit")
-		return "unsold", joinNonEmpty(text, ": ", formatEvidence(report.Evidence))
+		return "unsold", joinNonEmpty(describeDeparture(r), ": ", formatEvidence(orEmpty(r.Gate).Evidence))
 	case event.AlertTillsOffline:
 		return "POS offline", ui.Plural(r.Found, "departure") + " since the last sale; theft alerts are on hold"
 	case event.AlertCountIncomplete:
@@ -135,6 +138,10 @@ func describeStockAlert(r *event.StockAlert) (what, text string) {
 		return "price gap", product + ": " + text
 	}
 	return r.Kind, product
+}
+
+func describeDeparture(r *event.StockAlert) string {
+	return formatTags(orEmpty(r.Gate).Tags) + " left by " + cmp.Or(r.Zone, "the exit")
 }
 
 // formatEvidence is shorter than the evidence's own sentences, so that an alert fits on one line.
