@@ -39,6 +39,8 @@ const (
 	shelfPairs = 6   // of each model when a round begins
 	movedPairs = 2   // are delivered and then sold, and as many delivered and stolen
 	readRate   = 0.8 // on the shelves; doors miss nothing
+
+	exitRSSI = -48 * state.One // so that a theft alert has a signal strength in its evidence
 )
 
 // The antennas of the boutique's reader.
@@ -145,7 +147,11 @@ func (m moment) readTags(reader string, now state.Time, hears func(antenna int64
 	for model := range models {
 		for pair := range int64(shelfPairs + movedPairs) {
 			if antenna := m.locatePair(model, pair); antenna != nowhere && hears(antenna) {
-				batch.Reads = append(batch.Reads, event.EpochRead{EPC: m.nameTag(model, pair), Antenna: antenna, Epoch: int64(now / event.Epoch), Count: 1})
+				read := event.EpochRead{EPC: m.nameTag(model, pair), Antenna: antenna, Epoch: int64(now / event.Epoch), Count: 1}
+				if antenna == frontDoor {
+					read.RSSI = exitRSSI
+				}
+				batch.Reads = append(batch.Reads, read)
 			}
 		}
 	}
