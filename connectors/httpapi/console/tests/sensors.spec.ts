@@ -44,6 +44,17 @@ test("a location shows what its exit has learned, and an alert its evidence", as
   await expect(findRow(findCard(page, "Exits"), "door")).toContainText(/10\s*-4\d\sdBm/);
   await checkView(page);
 
+  await readAtExit(nameTag(1, 2), 30);
+  const findOpen = async () => (await callApi(`${url}/v1/alerts?state=open&sku=coat-1`)).items;
+  await expect.poll(findOpen).toHaveLength(1);
+  const [{ id: paidLate }] = await findOpen();
+  const lateLines = [{ line: 1, sku: "coat-1", quantity: 1, unit_price: "10", epcs: [nameTag(1, 2)] }];
+  const lateSale = { type: "sale.completed", receipt: "R-late", channel: "own_store", currency: "CNY" };
+  await sendEvents(url, [{ ...lateSale, location, lines: lateLines, time: findAgo(50) }]);
+  await page.goto(`${url}/#/alerts/${paidLate}`);
+  await expect(page.getByText("The goods were sold, shipped or transferred")).toBeVisible();
+  await checkView(page);
+
   await readAtExit(nameTag(0, 20), 0, "-44");
   const findThefts = async () => (await callApi(`${url}/v1/alerts?kind=unsold_exit&sku=coat-0`)).items;
   await expect.poll(findThefts).toHaveLength(1);
@@ -59,6 +70,7 @@ test("a location shows what its exit has learned, and an alert its evidence", as
   await clickLink(page, location);
   await clickLink(page, "Sensors");
   await expect(page.getByText("Goods have left without a sale since")).toBeVisible();
+  await expect(findCard(page, "Learned from this location’s data")).toContainText("Alerts on hold");
   await checkView(page);
 });
 
@@ -95,6 +107,9 @@ test("a count shows its read rate, its unconfirmed units and the zones that it s
   await clickLink(page, location);
   await clickLink(page, "Counts");
   await expect(findRow(page, "wednesday")).toContainText("Incomplete");
+  await sendEvents(url, [{ type: "count.started", session: "thursday", location }]);
+  await expect(findRow(page, "thursday")).toContainText("In progress");
+  await expect(findRow(page, "thursday")).not.toContainText("%");
   await checkView(page);
   await clickLink(page, "Sensors");
   await expect(findCard(page, "Learned from this location’s data")).toContainText(/Read rate\s*9\d/);

@@ -76,6 +76,11 @@ export function formatSignal(dBm: Figure): string {
   return Number(dBm) ? `${formatNumber(dBm)}\u00a0dBm` : "";
 }
 
+/** The API gives “0.00” for a count that is not done, or was never compared. */
+export function formatReadRate(rate?: string): string {
+  return rate && Number(rate) ? formatShare(rate) : "";
+}
+
 export function capitalise(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }

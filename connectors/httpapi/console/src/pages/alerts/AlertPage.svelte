@@ -30,6 +30,14 @@
     { personal: true },
   );
   const summary = $derived(answer.value?.summary);
+
+  function describeWithdrawal(reason: string): string {
+    const texts: Record<string, string> = {
+      sold: t("The goods were sold, shipped or transferred"),
+      seen_again: t("The goods were seen in the store again"),
+    };
+    return texts[reason] ?? nameCode(reason);
+  }
 </script>
 
 <Page title={nameCode(summary?.kind ?? "alert")} about={summary && translateSentence(summary.message)}>
@@ -49,6 +57,9 @@
           {#if summary?.sku}<Fact label={t("Item")}><Ref kind="item" id={summary.sku} /></Fact>{/if}
           {#if summary?.customer}<Fact label={t("Customer")}><Ref kind="customer" id={summary.customer} /></Fact>{/if}
           {#if summary?.staff}<Fact label={t("Employee")}><Ref kind="staff" id={summary.staff} /></Fact>{/if}
+          {#if alert.withdrawal_reason}<Fact label={t("Withdrawn because")}>
+              {describeWithdrawal(alert.withdrawal_reason)}
+            </Fact>{/if}
           {#if alert.outcome}<Fact label={t("Outcome")}>{nameCode(alert.outcome)}</Fact>{/if}
         </Facts>
       </Card>

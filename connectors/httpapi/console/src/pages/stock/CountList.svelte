@@ -1,6 +1,6 @@
 <script lang="ts">
   import { get } from "$lib/api";
-  import { formatShare } from "$lib/format";
+  import { formatReadRate } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
   import { t } from "$lib/translate";
@@ -32,6 +32,6 @@
     </Cell><Cell label={t("Tags read")} value={count.tags} /><Cell
       label={t("Read rate")}
       numeric
-      value={count.read_rate ? formatShare(count.read_rate) : ""}
+      value={formatReadRate(count.read_rate)}
     />{/snippet}
 </List>

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { get } from "$lib/api";
-  import { formatShare } from "$lib/format";
+  import { formatReadRate } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
 
@@ -53,9 +53,9 @@
             <Ref kind="place" id={count.location} />
           </Fact><Fact label={t("Started")}><Time at={count.started} /></Fact><Fact label={t("Ended")}>
             <Time at={count.ended} />
-          </Fact><Fact label={t("Tags read")} figure={count.tags} />{#if count.read_rate}<Fact
+          </Fact><Fact label={t("Tags read")} figure={count.tags} />{#if formatReadRate(count.read_rate)}<Fact
               label={t("Read rate")}
-              figure={formatShare(count.read_rate)}
+              figure={formatReadRate(count.read_rate)}
             />{/if}<Fact label={t("Discrepancies")} figure={page.total_differences} />
         </Facts>
       </Card>

@@ -1,6 +1,6 @@
 <!-- @component What a location has learned about its RFID readers and its POS. -->
 <script lang="ts">
-  import { allowMissing, get } from "$lib/api";
+  import { allowMissing, get, type Schemas } from "$lib/api";
   import { formatDuration, formatShare, formatSignal, formatTime } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { t } from "$lib/translate";
@@ -22,6 +22,11 @@
 
   /** The node rounds to seconds, so “0 ms” would claim too much. */
   const formatDelay = (microseconds: number) => (microseconds ? formatDuration(microseconds) : t("Under 1 s"));
+
+  function describeWait({ alert_wait_us, pos_offline_since }: Schemas["Sensors"]): string {
+    if (pos_offline_since) return t("Alerts on hold");
+    return alert_wait_us ? formatDuration(alert_wait_us) : t("No wait");
+  }
 
   function describeClock(offset: number): string {
     const duration = formatDuration(Math.abs(offset));
@@ -52,10 +57,7 @@
             label={t("POS clock")}
             figure={sensors.matched_sales ? describeClock(sensors.pos_clock_offset_us) : "–"}
           />
-          <Fact
-            label={t("Wait for late sales")}
-            figure={sensors.alert_wait_us ? formatDuration(sensors.alert_wait_us) : t("No wait")}
-          />
+          <Fact label={t("Wait for late sales")} figure={describeWait(sensors)} />
           <Fact
             label={t("Theft alerts withdrawn")}
             figure={sensors.alerted_tags ? formatShare(sensors.withdrawn_share) : "–"}
@@ -65,7 +67,12 @@
           <Fact label={t("Tags near an exit")} figure={sensors.near_exit_total} />
         </Facts>
       </Card>
-      <Card title={t("Exits")} about={t("A signal is the peak RSSI, plus 3 dB for each doubling of the reads.")}>
+      <Card
+        title={t("Exits")}
+        about={t(
+          "A signal is the peak RSSI (-60 dBm if the reader reports none), plus 3 dB for each doubling of the reads.",
+        )}
+      >
         <Table rows={sensors.exits} key={(exit) => exit.zone} empty={t("No exit has read a tag yet.")}>
           {#snippet row(exit)}
             <Cell label={t("Zone")} wide value={exit.zone} />
@@ -77,7 +84,9 @@
       </Card>
       <Card
         title={t("Tags near an exit")}
-        about={t("An exit keeps reading these unsold goods. Move them further from the door.")}
+        about={sensors.near_exit_total
+          ? t("An exit keeps reading these unsold goods. Move them further from the door.")
+          : undefined}
       >
         <Table
           rows={sensors.near_exit}

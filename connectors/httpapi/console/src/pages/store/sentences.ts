@@ -1,3 +1,4 @@
+import { formatTime } from "$lib/format";
 import { t } from "$lib/translate";
 import { nameCode } from "$lib/words";
 import { formatPlaces, nameItem, type Alert } from "./work";
@@ -20,10 +21,18 @@ function describeCustomer({ customer, kind, sku }: Alert): string {
   }
 }
 
-function describeGoods({ kind, sku, document: order = "", zone = "", home = "" }: Alert): string {
+/** An alert that has waited for late sales must not send an associate after the customer who is at the door now. */
+function describeEarlierExit(item: string, time: string): string {
+  return item
+    ? t("{item} passed the exit unsold earlier, at {time}.", { item, time })
+    : t("Unsold goods passed the exit earlier, at {time}.", { time });
+}
+
+function describeGoods({ kind, sku, document: order = "", zone = "", home = "", passed }: Alert): string {
   const item = sku ? nameItem(sku) : "";
   switch (kind) {
     case "unsold_exit":
+      if (passed) return describeEarlierExit(item, formatTime(passed));
       return item ? t("{item} has passed the exit unsold.", { item }) : t("Unsold goods have passed the exit.");
     case "accept_overdue":
       return t("Nobody has started to pick order {order}.", { order });
