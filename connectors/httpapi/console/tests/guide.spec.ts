@@ -15,6 +15,7 @@ async function stockStores(url: string) {
   await send("location", { location: "hill", kind: "store", lat: 31.25, lon: 121.47 });
   await send("staff", { staff: "g-1", role: "guide", location: "harbour" });
   await send("beacon", { beacon: `${beacon.uuid}/1/7`, location: "harbour", zone: "entrance" });
+  await send("beacon", { beacon: `${beacon.uuid}/2/7`, location: "hill", zone: "entrance" });
   await send("campaign", { campaign: "autumn", coupons: true, budget: 10 });
   for (const [sku, name, size, location] of [
     ["coat-m", "Wool coat", "M", "harbour"],
@@ -26,11 +27,15 @@ async function stockStores(url: string) {
   }
 }
 
-/** Sends a phone's pings from the store's door, until the returned function lets its owner leave. */
+/**
+ * Sends a phone's pings from the store's door, until the returned function lets its owner leave for the other store.
+ * Silence would end the visit only after minutes.
+ */
 function enterStore(url: string) {
-  const ping = () => sendEvent(url, { type: "beacon.ping", device: "phone-of-mei", beacon, rssi_dbm: -50 });
+  let heard = beacon;
+  const ping = () => sendEvent(url, { type: "beacon.ping", device: "phone-of-mei", beacon: heard, rssi_dbm: -50 });
   const timer = setInterval(() => ping().catch(() => clearInterval(timer)), 500);
-  return () => clearInterval(timer);
+  return () => (heard = { ...beacon, major: 2 });
 }
 
 /** A coupon's code is told only in the record of its grant. */
