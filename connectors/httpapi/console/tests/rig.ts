@@ -131,6 +131,15 @@ export class Rig {
     return url;
   }
 
+  /** Plays events on a node with the replay clock, for what takes minutes on the wall clock. */
+  replayEvents(url: string, events: object[]) {
+    const lines = events.map((event) => JSON.stringify({ id: randomUUID(), source: "test", ...event }) + "\n");
+    const file = this.writeFile("events.jsonl", lines.join(""));
+    execFileSync(join(programs, "anabranch"), ["replay", "events", file, "--addr", new URL(url).host], {
+      stdio: "pipe",
+    });
+  }
+
   /** Starts a process for each node. They ask for tokens. */
   async startCluster(size: number, settings: object = {}, httpSettings: object = {}, { hasArchive = false } = {}) {
     const { kafka } = await this.startBroker();

@@ -1,5 +1,5 @@
 import { expect } from "@playwright/test";
-import { checkView, clickLink, findCard, findRow, sendEvents, test } from "./fixtures";
+import { checkView, clickButton, clickLink, findCard, findRow, sendEvents, test } from "./fixtures";
 import { callApi } from "./rig";
 
 const location = "harbour";
@@ -13,19 +13,30 @@ function nameGtin(item: number) {
   return digits + ((10 - (sum % 10)) % 10);
 }
 
-const openStore = (url: string, items: number, quantity: number) =>
-  sendEvents(url, [
-    { type: "location", location, kind: "store" },
-    { type: "reader", reader: "gate", antenna: 1, location, zone: "door", role: "exit" },
-    ...range(items).flatMap((item) => [
-      { type: "product", sku: `coat-${item}`, gtin: nameGtin(item) },
-      { type: "stock.counted", sku: `coat-${item}`, location, quantity },
-    ]),
-  ]);
+const describeStore = (items: number, quantity: number) => [
+  { type: "location", location, kind: "store" },
+  { type: "reader", reader: "gate", antenna: 1, location, zone: "door", role: "exit" },
+  ...range(items).flatMap((item) => [
+    { type: "product", sku: `coat-${item}`, gtin: nameGtin(item) },
+    { type: "stock.counted", sku: `coat-${item}`, location, quantity },
+  ]),
+];
+
+function describeSale(item: number, serial: number) {
+  const lines = [{ line: 1, sku: `coat-${item}`, quantity: 1, unit_price: "10", epcs: [nameTag(item, serial)] }];
+  return {
+    type: "sale.completed",
+    receipt: `R-${item}-${serial}`,
+    channel: "own_store",
+    currency: "CNY",
+    location,
+    lines,
+  };
+}
 
 test("a location shows what its exit has learned, and an alert its evidence", async ({ page, rig }) => {
   const url = await rig.startDev(["--no-sample"]);
-  await openStore(url, 2, 30);
+  await sendEvents(url, describeStore(2, 30));
   const readAtExit = (epc: string, secondsAgo: number, rssi_dbm = "-45") =>
     sendEvents(url, [{ type: "tag.read", reader: "gate", antenna: 1, epc, rssi_dbm, time: findAgo(secondsAgo) }]);
   await page.goto(`${url}/#/places/${location}`);
@@ -35,9 +46,7 @@ test("a location shows what its exit has learned, and an alert its evidence", as
   for (const minutes of [20, 18, 16, 14, 12]) await readAtExit(nameTag(1, 1), 60 * minutes, "-70");
   await expect(findRow(findCard(page, "Tags near an exit"), "coat-1")).toContainText("door");
   for (const serial of range(10)) {
-    const lines = [{ line: 1, sku: "coat-0", quantity: 1, unit_price: "10", epcs: [nameTag(0, serial)] }];
-    const sale = { type: "sale.completed", receipt: `R-${serial}`, channel: "own_store", currency: "CNY" };
-    await sendEvents(url, [{ ...sale, location, lines, time: findAgo(20) }]);
+    await sendEvents(url, [{ ...describeSale(0, serial), time: findAgo(20) }]);
     await readAtExit(nameTag(0, serial), 0);
   }
   await expect(findCard(page, "Learned from this location’s data")).toContainText("10 matched sales");
@@ -48,9 +57,7 @@ test("a location shows what its exit has learned, and an alert its evidence", as
   const findOpen = async () => (await callApi(`${url}/v1/alerts?state=open&sku=coat-1`)).items;
   await expect.poll(findOpen).toHaveLength(1);
   const [{ id: paidLate }] = await findOpen();
-  const lateLines = [{ line: 1, sku: "coat-1", quantity: 1, unit_price: "10", epcs: [nameTag(1, 2)] }];
-  const lateSale = { type: "sale.completed", receipt: "R-late", channel: "own_store", currency: "CNY" };
-  await sendEvents(url, [{ ...lateSale, location, lines: lateLines, time: findAgo(50) }]);
+  await sendEvents(url, [{ ...describeSale(1, 2), time: findAgo(50) }]);
   await page.goto(`${url}/#/alerts/${paidLate}`);
   await expect(page.getByText("The goods were sold, shipped or transferred")).toBeVisible();
   await checkView(page);
@@ -61,9 +68,24 @@ test("a location shows what its exit has learned, and an alert its evidence", as
   await page.goto(`${url}/#/alerts/${(await findThefts())[0].id}`);
   await expect(findCard(page, "Evidence")).toContainText(/Peak signal\s*-44\sdBm/);
   await checkView(page);
+});
 
-  // Departures more than five seconds apart are separate incidents.
-  for (const serial of range(6, 21)) await readAtExit(nameTag(0, serial), 10 * (serial - 20));
+test("an offline POS is reported, and the alerts that it has delayed say so", async ({ page, rig }) => {
+  const url = await rig.startDev(["--clock=replay"]);
+  const at = (minute: number) => new Date(Date.UTC(2026, 2, 2, 9, minute)).toISOString();
+  const sell = (minute: number) => ({ ...describeSale(0, minute), time: at(minute) });
+  const leave = (minute: number) => ({
+    type: "tag.read",
+    reader: "gate",
+    antenna: 1,
+    epc: nameTag(0, minute),
+    time: at(minute + 1),
+  });
+  rig.replayEvents(url, [
+    ...describeStore(1, 30).map((event) => ({ ...event, time: at(0) })),
+    ...range(10, 1).flatMap((minute) => [sell(minute), leave(minute)]),
+    ...range(7, 15).map(leave),
+  ]);
   await page.goto(`${url}/#/alerts`);
   await clickLink(page, "POS offline");
   await expect(page.getByText("so theft alerts are on hold")).toBeVisible();
@@ -72,12 +94,24 @@ test("a location shows what its exit has learned, and an alert its evidence", as
   await expect(page.getByText("Goods have left without a sale since")).toBeVisible();
   await expect(findCard(page, "Learned from this location’s data")).toContainText("Alerts on hold");
   await checkView(page);
+
+  // The POS reports again, but has no sales for the goods that left meanwhile.
+  rig.replayEvents(
+    url,
+    [40, 60].flatMap((minute) => [sell(minute), leave(minute)]),
+  );
+  await page.goto(`${url}/#/alerts`);
+  await expect(page.getByText(/The alert waited \d+ min for the offline POS/).first()).toBeVisible();
+  await page.goto(`${url}/#/store`);
+  await clickButton(findCard(page, "Choose your store"), location);
+  await expect(findCard(page, "Alerts")).toContainText("coat-0 passed the exit unsold earlier, at 2 Mar 2026");
+  await checkView(page);
 });
 
 test("a count shows its read rate, its unconfirmed units and the zones that it skipped", async ({ page, rig }) => {
   const url = await rig.startDev(["--no-sample"]);
   await callApi(`${url}/v1/policies`, { name: "stock", stock: { shelves: { count_grace_us: 1_000_000 } } });
-  await openStore(url, 8, 10);
+  await sendEvents(url, describeStore(8, 10));
   async function countItems(session: string, items: number, missed = "") {
     await sendEvents(url, [{ type: "count.started", session, location }]);
     for (const item of range(items)) {
