@@ -615,3 +615,18 @@ func TestTillsThatAreAlwaysVeryLate(t *testing.T) {
 	s.sendArrivals(slices.DeleteFunc(arrivals, func(a arrival) bool { return a.at > theft+90*minute })...)
 	s.expectStanding("90 minutes after the theft", "B1")
 }
+
+// Each buyer could take the sale of the one before, and the day's first would always raise an alert.
+func TestFastClockAndLateSalesOfOneSKU(t *testing.T) {
+	k := tills{delay: func(int) state.Time { return 4 * minute }, offset: 4 * minute}
+	s := openNoisyShop(t)
+	for d := range state.Time(4) {
+		s.sendArrivals(k.serveCustomers(d*day+hour, 20)...)
+	}
+	before := s.alerts
+	s.sendArrivals(k.serveCustomers(4*day+hour, 20)...)
+	s.waitUntil(5 * day)
+	if offset := s.lookUpSensors().ClockOffset; s.alerts != before || offset < 3*minute {
+		t.Errorf("%d alerts on the fifth day, and an offset of %d s; want none", s.alerts-before, offset/second)
+	}
+}

@@ -158,6 +158,7 @@ func (o *Operator) coverWaiting(c operators.Context, m *Movement, waiting []Verd
 	for i := range min(int64(len(waiting)), m.freeUnits(), maxRevised) {
 		if o.awaitsBuyer(c, &waiting[i], m) {
 			o.buyerTimer.Set(c, m.rowKey(), o.findBuyerDeadline(c, m))
+			o.learnFromEarlyTag(c, &waiting[i], m)
 		} else {
 			o.takeCover(c, &waiting[i], m)
 		}

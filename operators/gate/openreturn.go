@@ -20,7 +20,7 @@ type OpenReturns struct {
 	Guessed int64 `v:"guessed"`
 }
 
-// Limit (stores): How long a return without EPCs waits for a count or shelf antenna to find its tag.
+// Limit (retention): A return without EPCs that waits for a count or shelf antenna to find its tag.
 // Beyond: The tag stays marked as sold, so its theft raises no alert.
 const openReturnsKept = 92 * state.Day
 

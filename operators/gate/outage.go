@@ -38,7 +38,7 @@ const (
 	// leastSales show that a location's tills usually report.
 	leastSales = 8
 
-	// Limit (stores): How long an `unsold_exit` alert waits for a location's offline POS.
+	// Limit (retention): An `unsold_exit` alert that waits for a location's offline POS.
 	// Beyond: The alert is raised, and is withdrawn if the sale arrives later.
 	maxOutageWait = state.Day
 

@@ -40,7 +40,7 @@ type ExitSignals struct {
 
 const (
 	// Limit (api): Tags near an exit, and exits, that a `sensors` lookup lists.
-	// Beyond: The lists are cut. `near_exit_total` counts all tags.
+	// Beyond (refusal): The lists are cut. `near_exit_total` counts all tags.
 	maxShownTags = 200
 	// nearbyKept outlasts the night, in which nobody moves the goods and an exit may not read them.
 	nearbyKept = state.Day

@@ -184,3 +184,12 @@ func (o *Operator) learnFromSale(c operators.Context, v *Verdict, stamp, arrived
 	}
 	o.tills.Set(c, "", t)
 }
+
+// learnFromEarlyTag takes a tag that has left just before a sale's stamp, but may not have the sale yet. If the SKU sells
+// often, the next buyer takes that sale, and no match would ever show that the clock is fast.
+func (o *Operator) learnFromEarlyTag(c operators.Context, v *Verdict, m *Movement) {
+	if m.Arrived != 0 && !v.IsTimed {
+		o.learnFromSale(c, v, m.Time+m.Offset, m.Arrived)
+		o.passages.Set(c, v.Passage.rowKey(), *v)
+	}
+}

@@ -58,7 +58,8 @@ func (o *Operator) listAt(c operators.Context, location string) {
 	}
 }
 
-func (o *Operator) markTagged(c operators.Context) {
+func (v *comparison) markTagged() {
+	o, c := v.tx.o, v.tx.c
 	if l, _ := o.listing.Get(c, ""); !l.Tagged {
 		l.Tagged = true
 		o.listing.Set(c, "", l)

@@ -275,7 +275,7 @@ func (o *Operator) recordPresence(c operators.Context, e *event.ItemSeen) error 
 		v.forgetObservation()
 		return v.tx.storeChanges()
 	}
-	o.markTagged(c)
+	v.markTagged()
 	live := slices.Clone(e.Zones)
 	for _, z := range v.Live {
 		if tags, _ := findZone(live, z); tags < z.Tags {

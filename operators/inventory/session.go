@@ -16,7 +16,7 @@ func (o *Operator) compareCount(c operators.Context, e *event.ItemCounted) error
 	v := o.beginTxn(c).beginComparison(e.Scope.Location)
 	answer := &event.ItemCompared{Item: event.ShelfItem{SKU: e.SKU}}
 	if len(e.Zones) > 0 {
-		o.markTagged(c)
+		v.markTagged()
 	}
 	switch {
 	case !v.isTagged(e):

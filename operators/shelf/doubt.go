@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/fixed"
 	"anabranch.dev/state"
@@ -33,7 +34,7 @@ const (
 	// sampleSize is how many of a zone's wholly unread items are compared between sessions.
 	sampleSize = 32
 	// Limit (stores): Zones per location that count sessions have read badly, and that further sessions can confirm.
-	// Beyond: The oldest zones need their confirmations again.
+	// Beyond (forgets doubted_zones): The oldest zones need their confirmations again.
 	maxDoubts = 48 // fit into a row even with the longest names
 )
 
@@ -146,7 +147,7 @@ func judgeZones(zones []ZoneRating, earlier *event.CountRated) (v zoneVerdict) {
 		if hasEndedEarly || doubt.Sessions < needed {
 			v.refused = append(v.refused, z.Zone)
 		}
-		if !hasEndedEarly && len(v.doubts) < maxDoubts {
+		if !hasEndedEarly {
 			v.doubts = append(v.doubts, doubt)
 		}
 	}
@@ -160,6 +161,11 @@ func replaceDoubts(doubts []event.ZoneDoubt, session *event.CountRated) []event.
 		isRenewed := slices.ContainsFunc(session.Doubts, func(d event.ZoneDoubt) bool { return d.Zone == was.Zone })
 		return isRenewed || scope.CoversZone(was.Zone)
 	})
-	doubts = append(doubts, session.Doubts...)
+	return append(doubts, session.Doubts...)
+}
+
+// limitDoubts keeps the newest doubts.
+func limitDoubts(c operators.Context, doubts []event.ZoneDoubt) []event.ZoneDoubt {
+	operators.CountForgotten(c, "doubted_zones", len(doubts)-maxDoubts)
 	return doubts[max(0, len(doubts)-maxDoubts):]
 }

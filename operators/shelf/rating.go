@@ -45,7 +45,7 @@ type Rating struct {
 
 const (
 	// Limit (stores): Zones of one count session whose read rates are estimated separately.
-	// Beyond: Further zones are rated together.
+	// Beyond (forgets rated_zones): Further zones are rated together. The metric counts each SKU in such a zone.
 	maxRatedZones = 256
 
 	// firstMissRate is that of a location without counts.
@@ -157,6 +157,7 @@ func (o *Session) addReads(c operators.Context, sku string, reads []event.ZoneRe
 	for _, r := range placeMisses(reads) {
 		z, known := o.zoneRatings.Get(c, r.Zone)
 		if !known && o.zoneRatings.Count(c) >= maxRatedZones {
+			operators.CountForgotten(c, "rated_zones", 1)
 			r.Zone = ""
 			z, _ = o.zoneRatings.Get(c, "")
 		}
@@ -189,7 +190,7 @@ func (o *Session) rateSession(c operators.Context, s *Count, r *Rating) {
 		s.ReadRate = event.RoundShare(all.Expected-all.Missed, all.Expected)
 	}
 	o.Rated.Emit(c, s.Location, &event.CountRated{Expected: r.Usual.Expected, Missed: r.Usual.Missed, Sessions: 1,
-		Time: s.Ended, Zones: s.Zones, Doubts: verdict.doubts})
+		Time: s.Ended, Zones: s.Zones, Doubts: limitDoubts(c, verdict.doubts)})
 	if s.IsIncomplete {
 		o.alertIncomplete(c, s, all)
 	}
@@ -250,7 +251,7 @@ func (o *Operator) learnReadRate(c operators.Context, e *event.CountRated) error
 	sum.Missed -= fixed.MulDiv(sum.Missed, forgotten, max(1, sum.Expected))
 	sum.Expected -= forgotten
 	sum = event.CountRated{Expected: sum.Expected + e.Expected, Missed: sum.Missed + e.Missed, Sessions: sum.Sessions + 1,
-		Time: max(sum.Time, e.Time), Doubts: replaceDoubts(sum.Doubts, e)}
+		Time: max(sum.Time, e.Time), Doubts: limitDoubts(c, replaceDoubts(sum.Doubts, e))}
 	o.readRate.Set(c, "", sum)
 	sum.Doubts = nil // of no use to the gates
 	o.RateLearned.Emit(c, c.Key(), &sum)
