@@ -25,8 +25,6 @@ type Incident struct {
 	Unsold     int64      `v:"unsold" since:"feature.ExitEvidence" rare:"true"`  // its suspects, if Arrived is set
 	WasHeld    bool       `v:"held" since:"feature.ExitEvidence" rare:"true"`    // its alert has waited for sales
 	WasOffline bool       `v:"offline" since:"feature.ExitEvidence" rare:"true"` // of tills that were offline
-	// Overtaken is when very late tills were first seen to have sent sales from well after it.
-	Overtaken state.Time `v:"overtaken" since:"feature.ExitEvidence" rare:"true"`
 }
 
 // Suspect is a tag of an incident.

@@ -600,10 +600,19 @@ func TestSalesThatAreHoursLateExplainNoTheftMeanwhile(t *testing.T) {
 	s.sendArrivals(promptTills.serveCustomers(hour, 20)...)
 	s.expectQuickAlert(day+4*hour, "A1")
 	for i := range state.Time(8) { // the exit has missed their buyers
-		s.sendArrivals(arrival{day + 8*hour, sellUnits(day+i*minute, "S1", 1)})
+		s.sendArrivals(arrival{day + 8*hour + i*minute, sellUnits(day+i*minute, "S1", 1)})
 	}
 	s.waitUntil(2 * day)
 	s.expectStanding("after the sales", "A1")
+}
+
+func TestOneUploadOfOldSalesHidesNoTheft(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendArrivals(promptTills.serveCustomers(hour, 20)...)
+	for i := range state.Time(8) { // the exit has missed their buyers
+		s.sendArrivals(arrival{day + 8*hour, sellUnits(day+i*minute, "S1", 1)})
+	}
+	s.expectQuickAlert(day+8*hour+20*minute, "A1")
 }
 
 func TestTillsThatAreAlwaysVeryLate(t *testing.T) {
@@ -612,8 +621,8 @@ func TestTillsThatAreAlwaysVeryLate(t *testing.T) {
 	s.sendArrivals(late.serveCustomers(hour, 96)...)
 	const theft = day + 2*hour + minute
 	arrivals := append(late.serveCustomers(day, 96), onTime(carryOut(theft, "B1")))
-	s.sendArrivals(slices.DeleteFunc(arrivals, func(a arrival) bool { return a.at > theft+90*minute })...)
-	s.expectStanding("90 minutes after the theft", "B1")
+	s.sendArrivals(slices.DeleteFunc(arrivals, func(a arrival) bool { return a.at > theft+50*minute })...)
+	s.expectStanding("50 minutes after the theft", "B1")
 }
 
 // Each buyer could take the sale of the one before, and the day's first would always raise an alert.
@@ -628,5 +637,35 @@ func TestFastClockAndLateSalesOfOneSKU(t *testing.T) {
 	s.waitUntil(5 * day)
 	if offset := s.lookUpSensors().ClockOffset; s.alerts != before || offset < 3*minute {
 		t.Errorf("%d alerts on the fifth day, and an offset of %d s; want none", s.alerts-before, offset/second)
+	}
+}
+
+func TestLanesThatUploadHourlyInTurn(t *testing.T) {
+	lanes := tills{delay: func(i int) state.Time { return hour - state.Time((i+i%2*6)%12)*5*minute }}
+	s := openNoisyShop(t)
+	s.sendArrivals(lanes.serveCustomers(hour, 96)...)
+	s.waitUntil(day)
+	alerts, outages := s.alerts, s.outages
+	s.sendArrivals(append(lanes.serveCustomers(day+hour, 96), onTime(carryOut(day+3*hour+7*minute, "B1")))...)
+	s.waitUntil(2 * day)
+	if s.expectStanding("after two such days", "B1"); s.alerts != alerts+1 || s.outages != outages {
+		t.Errorf("%d alerts and %d outages on the second day; want 1 and none", s.alerts-alerts, s.outages-outages)
+	}
+}
+
+func TestBacklogThatArrivesBesideNewSales(t *testing.T) {
+	const from, back = day + hour, day + 5*hour
+	late := tills{delay: func(int) state.Time { return 5 * minute }}
+	offline := tills{delay: func(i int) state.Time { return back - from - state.Time(i)*4*minute }}
+	s := openNoisyShop(t)
+	s.sendArrivals(late.serveCustomers(hour, 60)...)
+	before := s.alerts
+	s.sendArrivals(append(offline.serveCustomers(from, 48), late.serveCustomers(back, 24)...)...)
+	s.waitUntil(2 * day)
+	if s.expectStanding("after the backlog", ""); s.alerts > before+2 {
+		t.Errorf("%d false alerts; want at most 2", s.alerts-before)
+	}
+	if wait := s.lookUpSensors().AlertWait; wait > 25*minute {
+		t.Errorf("alerts wait for %d min after one outage; want at most 25", wait/minute)
 	}
 }

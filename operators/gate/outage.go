@@ -15,8 +15,6 @@ type Outage struct {
 	Since  state.Time `v:"since"`  // arrival of the first of them
 	Latest []Arrival  `v:"latest"` // of the last offlineRun of them
 
-	Sold state.Time `v:"sold"` // the time of the newest sale that has shortened a run
-
 	Ended    state.Time `v:"ended"`     // when the tills last came back
 	CaughtUp state.Time `v:"caught_up"` // until when their stored sales may still arrive
 	Alerted  state.Time `v:"alerted"`
@@ -58,7 +56,7 @@ func (t *Tills) countOverdue(now state.Time) int64 {
 	return t.Outage.Unpaid
 }
 
-// areOffline needs a shorter run if sales are known to come later than an alert can wait, as with hourly uploads.
+// areOffline needs a shorter run if sales are known to come later than an alert can wait, as with nightly uploads.
 func (t *Tills) areOffline(now state.Time) bool {
 	overdue := t.countOverdue(now)
 	return overdue >= offlineRun || overdue >= suspectRun && t.Delay.exceedsWait()
@@ -122,7 +120,6 @@ func (o *Operator) noteSale(c operators.Context, at state.Time) {
 		t.Outage.Ended, t.Outage.CaughtUp = now, max(t.Outage.CaughtUp, now+wait)
 	}
 	run := &t.Outage
-	run.Sold = max(run.Sold, at)
 	for len(run.Latest) > 0 && run.Latest[0].Time <= walkedOut {
 		run.Latest = run.Latest[1:]
 	}
@@ -136,18 +133,12 @@ func (o *Operator) noteSale(c operators.Context, at state.Time) {
 // incident whether it waits for offline tills.
 func (o *Operator) findAlertTime(c operators.Context, in *Incident) state.Time {
 	t, now := o.readTills(c), c.LogTime()
-	latest := in.Until + maxWait
+	latest := in.Until + max(maxWait, t.Delay.findWait())
 	if due := min(in.Arrived+t.Delay.findWait(), latest); now < due {
 		return due
 	}
-	// Tills that are always very late never stop looking offline. But their sales move on past the incident.
-	if in.Overtaken == 0 && t.Delay.exceedsWait() && t.Outage.Sold > in.Until+catchUpWait {
-		in.Overtaken = now
-	}
 	recheck := now + min(max((now-in.Arrived)/recheckShare, shortestRecheck), longestRecheck)
 	switch {
-	case in.Overtaken != 0 && now >= in.Overtaken+catchUpWait:
-		return 0
 	case t.areOffline(now):
 		if now-t.Outage.Since >= shortestOutage {
 			in.WasOffline = true
@@ -164,7 +155,7 @@ func (o *Operator) findAlertTime(c operators.Context, in *Incident) state.Time {
 	return 0
 }
 
-// alertOutage tells the store that its theft alerts are on hold. Tills that upload once an hour don't alert each time.
+// alertOutage tells the store that its theft alerts are on hold. Tills that fail repeatedly don't alert each time.
 func (o *Operator) alertOutage(c operators.Context) {
 	t := *o.readTills(c)
 	if t.Outage.Alerted >= t.Outage.Since || t.Outage.Alerted != 0 && c.LogTime()-t.Outage.Alerted < outageAlertGap {

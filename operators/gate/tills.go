@@ -20,7 +20,9 @@ type TillDelay struct {
 	PromptRun int64      `v:"prompt_run"` // sales since the last late one
 	LastLate  state.Time `v:"last_late"`  // its arrival
 	Longest   state.Time `v:"longest"`    // the greatest recent lateness
-	TooLate   int64      `v:"too_late"`   // counts down with each sale since one was later than an alert can wait
+	TooLate   int64      `v:"too_late"`   // counts down with each sale since one was later than maxWait
+
+	Slow SlowUploads `v:"slow"`
 }
 
 // TillClock learns how wrong the times of sales are. Customers leave soon after they have paid, but never before. So the
@@ -29,7 +31,8 @@ type TillClock struct {
 	Lag  state.Time `v:"lag"`  // the moving average of a sale's arrival minus its time
 	Walk state.Time `v:"walk"` // the third shortest of a block of walks, which two chance matches can't change
 
-	Unplaced int64 `v:"unplaced"` // recent sales that arrived hours after their stamp, and explained no tag there
+	Unplaced int64      `v:"unplaced"` // recent uploads whose sales were hours old, and explained no tag at their stamp
+	LastOld  state.Time `v:"last_old"` // the arrival of the last such sale
 
 	Walks  int64      `v:"walks"` // in the current block, whose three shortest follow
 	First  state.Time `v:"first"`
@@ -38,7 +41,7 @@ type TillClock struct {
 }
 
 const (
-	// maxWait keeps an alert within half an hour of its theft, unless the tills are offline.
+	// maxWait keeps an alert within half an hour of its theft, unless the tills are offline or always slower.
 	maxWait = 25 * state.Minute
 	// lateUploads make tills late. Fewer are accidents.
 	lateUploads = 3
@@ -68,6 +71,9 @@ func (d *TillDelay) addSale(lateness, arrived state.Time, isCatchingUp bool) {
 		d.Sales, d.Late = d.Sales/2, d.Late/2
 	}
 	d.TooLate = max(0, d.TooLate-1)
+	if lateness <= maxWait {
+		d.Slow.addFasterSale(arrived)
+	}
 	if lateness <= gatherDelay {
 		d.PromptRun++
 		d.Longest -= d.Longest / longestDecay
@@ -81,6 +87,7 @@ func (d *TillDelay) addSale(lateness, arrived state.Time, isCatchingUp bool) {
 	}
 	if lateness > maxWait {
 		d.TooLate = tooLateMemory
+		d.Slow.addSlowSale(lateness, arrived)
 	}
 	d.PromptRun, d.LastLate = 0, max(d.LastLate, arrived)
 	d.Longest = max(min(lateness, maxWait), d.Longest-d.Longest/longestDecay)
@@ -100,7 +107,7 @@ func (d *TillDelay) findWait() state.Time {
 	if d.Late < lateUploads || d.PromptRun >= min(max(promptRuns*d.Sales/d.Late, shortestPromptRun), longestPromptRun) {
 		return 0
 	}
-	return min(2*d.Longest, maxWait)
+	return max(min(2*d.Longest, maxWait), d.Slow.findWait())
 }
 
 // exceedsWait reports whether recent sales came later than an alert can wait.

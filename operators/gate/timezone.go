@@ -13,7 +13,7 @@ import (
 const (
 	// maxZoneError is how slow a clock can be that has the wrong time zone.
 	maxZoneError = 14 * state.Hour
-	// These bound [TillClock.Unplaced]. Fewer sales than the least may belong to buyers whom the exit has missed.
+	// These bound [TillClock.Unplaced]. Fewer than the least may belong to buyers whom the exit has missed.
 	leastUnplaced, mostUnplaced = 4, 16
 )
 
@@ -27,19 +27,28 @@ func (o *Operator) allowForTimeZone(c operators.Context, m *Movement) {
 	if lag+t.Clock.findOffset() > maxZoneError {
 		return
 	}
-	if t.Clock.Unplaced < mostUnplaced {
-		t.Clock.Unplaced++
-		o.tills.Set(c, "", t)
-	}
-	if t.Clock.Unplaced >= leastUnplaced {
+	t.Clock.addOldSale(c.LogTime())
+	o.tills.Set(c, "", t)
+	if t.Clock.Unplaced >= leastUnplaced || -t.Clock.findOffset() > longestLinger {
 		m.Until += lag
 	}
+}
+
+// addOldSale counts one sale of each upload. A wrong clock sends old sales all day, while a backlog comes at once.
+func (k *TillClock) addOldSale(arrived state.Time) {
+	switch pause := arrived - k.LastOld; {
+	case pause > passagesKept:
+		k.Unplaced = 1
+	case pause > uploadGap:
+		k.Unplaced = min(k.Unplaced+1, mostUnplaced)
+	}
+	k.LastOld = arrived
 }
 
 // placeOldSale counts an old sale that has explained a tag at its stamp, and reports whether that was probably chance.
 func (k *TillClock) placeOldSale() (isChance bool) {
 	isChance = k.Unplaced >= leastUnplaced
-	k.Unplaced = max(0, k.Unplaced-2) // its arrival has added one
+	k.Unplaced = max(0, k.Unplaced-2) // its arrival may have added one
 	return isChance
 }
 

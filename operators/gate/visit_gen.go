@@ -435,8 +435,8 @@ func (x *Incident) Visit(v state.Visitor) {
 		if e.Level() >= feature.SteppedScans {
 			e.End(e.Fields(2).Bool(x.IsIndexed).Int(x.Reported))
 		}
-		if e.Level() >= feature.ExitEvidence && (x.Arrived != 0 || x.Unsold != 0 || x.WasHeld || x.WasOffline || x.Overtaken != 0) {
-			e.End(e.Fields(5).Int(int64(x.Arrived)).Int(x.Unsold).Bool(x.WasHeld).Bool(x.WasOffline).Int(int64(x.Overtaken)))
+		if e.Level() >= feature.ExitEvidence && (x.Arrived != 0 || x.Unsold != 0 || x.WasHeld || x.WasOffline) {
+			e.End(e.Fields(4).Int(int64(x.Arrived)).Int(x.Unsold).Bool(x.WasHeld).Bool(x.WasOffline))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Zone).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).String(&x.Alert).Bool(&x.Pending)
@@ -444,15 +444,15 @@ func (x *Incident) Visit(v state.Visitor) {
 			d.Fields(2).Bool(&x.IsIndexed).Int(&x.Reported)
 		}
 		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
-			d.Fields(5).Int((*int64)(&x.Arrived)).Int(&x.Unsold).Bool(&x.WasHeld).Bool(&x.WasOffline).Int((*int64)(&x.Overtaken))
+			d.Fields(4).Int((*int64)(&x.Arrived)).Int(&x.Unsold).Bool(&x.WasHeld).Bool(&x.WasOffline)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(29 + len(x.Zone) + len(x.Alert))
 		if b.Level() >= feature.SteppedScans {
 			b.Add(10)
 		}
-		if b.Level() >= feature.ExitEvidence && (x.Arrived != 0 || x.Unsold != 0 || x.WasHeld || x.WasOffline || x.Overtaken != 0) {
-			b.Add(29)
+		if b.Level() >= feature.ExitEvidence && (x.Arrived != 0 || x.Unsold != 0 || x.WasHeld || x.WasOffline) {
+			b.Add(20)
 		}
 	} else {
 		v.String("zone", &x.Zone)
@@ -464,12 +464,11 @@ func (x *Incident) Visit(v state.Visitor) {
 			v.Bool("indexed", &x.IsIndexed)
 			v.Int("reported", &x.Reported)
 		}
-		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Arrived != 0 || x.Unsold != 0 || x.WasHeld || x.WasOffline || x.Overtaken != 0) {
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Arrived != 0 || x.Unsold != 0 || x.WasHeld || x.WasOffline) {
 			v.Time("arrived", &x.Arrived)
 			v.Int("unsold", &x.Unsold)
 			v.Bool("held", &x.WasHeld)
 			v.Bool("offline", &x.WasOffline)
-			v.Time("overtaken", &x.Overtaken)
 		}
 	}
 }
@@ -660,19 +659,18 @@ func (x *Ref) Visit(v state.Visitor) {
 
 func (x *Outage) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(7).Int(x.Unpaid).Int(int64(x.Since)).Structs(e, len(x.Latest), func(i int) state.Visitable { return &x.Latest[i] }).Int(int64(x.Sold)).
-			Int(int64(x.Ended)).Int(int64(x.CaughtUp)).Int(int64(x.Alerted)))
+		e.End(e.Fields(6).Int(x.Unpaid).Int(int64(x.Since)).Structs(e, len(x.Latest), func(i int) state.Visitable { return &x.Latest[i] }).Int(int64(x.Ended)).
+			Int(int64(x.CaughtUp)).Int(int64(x.Alerted)))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).Int(&x.Unpaid).Int((*int64)(&x.Since))
 		state.VisitStructs(v, "latest", &x.Latest)
-		d.Fields(4).Int((*int64)(&x.Sold)).Int((*int64)(&x.Ended)).Int((*int64)(&x.CaughtUp)).Int((*int64)(&x.Alerted))
+		d.Fields(3).Int((*int64)(&x.Ended)).Int((*int64)(&x.CaughtUp)).Int((*int64)(&x.Alerted))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(59).AddStructs(len(x.Latest), func(i int) state.Visitable { return &x.Latest[i] })
+		b.Add(50).AddStructs(len(x.Latest), func(i int) state.Visitable { return &x.Latest[i] })
 	} else {
 		v.Int("unpaid", &x.Unpaid)
 		v.Time("since", &x.Since)
 		state.VisitStructs(v, "latest", &x.Latest)
-		v.Time("sold", &x.Sold)
 		v.Time("ended", &x.Ended)
 		v.Time("caught_up", &x.CaughtUp)
 		v.Time("alerted", &x.Alerted)
@@ -766,6 +764,21 @@ func (x *ExitSignals) Visit(v state.Visitor) {
 	}
 }
 
+func (x *SlowUploads) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Uploads).Int(int64(x.Last)).Int(int64(x.Longest)).Int(x.Faster))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Uploads).Int((*int64)(&x.Last)).Int((*int64)(&x.Longest)).Int(&x.Faster)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(36)
+	} else {
+		v.Int("uploads", &x.Uploads)
+		v.Time("last", &x.Last)
+		v.Time("longest", &x.Longest)
+		v.Int("faster", &x.Faster)
+	}
+}
+
 func (x *Tills) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).Struct(e, &x.Delay).Struct(e, &x.Clock).Struct(e, &x.Outage))
@@ -780,11 +793,12 @@ func (x *Tills) Visit(v state.Visitor) {
 
 func (x *TillDelay) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(6).Int(x.Sales).Int(x.Late).Int(x.PromptRun).Int(int64(x.LastLate)).Int(int64(x.Longest)).Int(x.TooLate))
+		e.End(e.Fields(7).Int(x.Sales).Int(x.Late).Int(x.PromptRun).Int(int64(x.LastLate)).Int(int64(x.Longest)).Int(x.TooLate).Struct(e, &x.Slow))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).Int(&x.Sales).Int(&x.Late).Int(&x.PromptRun).Int((*int64)(&x.LastLate)).Int((*int64)(&x.Longest)).Int(&x.TooLate)
+		state.VisitStruct(v, "slow", &x.Slow)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(54)
+		b.Add(59).AddStruct(true, &x.Slow)
 	} else {
 		v.Int("sales", &x.Sales)
 		v.Int("late", &x.Late)
@@ -792,21 +806,24 @@ func (x *TillDelay) Visit(v state.Visitor) {
 		v.Time("last_late", &x.LastLate)
 		v.Time("longest", &x.Longest)
 		v.Int("too_late", &x.TooLate)
+		state.VisitStruct(v, "slow", &x.Slow)
 	}
 }
 
 func (x *TillClock) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(7).Int(int64(x.Lag)).Int(int64(x.Walk)).Int(x.Unplaced).Int(x.Walks).Int(int64(x.First)).Int(int64(x.Second)).Int(int64(x.Third)))
+		e.End(e.Fields(8).Int(int64(x.Lag)).Int(int64(x.Walk)).Int(x.Unplaced).Int(int64(x.LastOld)).Int(x.Walks).Int(int64(x.First)).Int(int64(x.Second)).
+			Int(int64(x.Third)))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(7).Int((*int64)(&x.Lag)).Int((*int64)(&x.Walk)).Int(&x.Unplaced).Int(&x.Walks).Int((*int64)(&x.First)).Int((*int64)(&x.Second)).
-			Int((*int64)(&x.Third))
+		d.Fields(8).Int((*int64)(&x.Lag)).Int((*int64)(&x.Walk)).Int(&x.Unplaced).Int((*int64)(&x.LastOld)).Int(&x.Walks).Int((*int64)(&x.First)).
+			Int((*int64)(&x.Second)).Int((*int64)(&x.Third))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(63)
+		b.Add(72)
 	} else {
 		v.Time("lag", &x.Lag)
 		v.Time("walk", &x.Walk)
 		v.Int("unplaced", &x.Unplaced)
+		v.Time("last_old", &x.LastOld)
 		v.Int("walks", &x.Walks)
 		v.Time("first", &x.First)
 		v.Time("second", &x.Second)
