@@ -84,7 +84,7 @@ func (v *comparison) addCount(p *balanceCount, e *event.ItemCounted) {
 	first, _ := sightingsOf(e)
 	_, deficit := v.sumDeficit(p.Balance)
 	count := PastCount{Session: event.HashContent(nil, e.Scope.Session), Sighted: first, Gap: p.read + deficit,
-		Came: max(0, p.lent), MissRate: cmp.Or(e.MissRate, usualMissRate)}
+		Deficit: deficit, Came: max(0, p.lent), MissRate: cmp.Or(e.MissRate, usualMissRate)}
 	earlier := pastCounts(p.History)
 	tags, _ := v.tx.o.countedTags.Get(v.tx.c, operators.RowKey(v.location, p.Pool))
 	if len(earlier) > 0 && earlier[0].Session == count.Session { // as when the product of a GTIN has arrived since

@@ -19,7 +19,8 @@ type PastCount struct {
 	Zones   uint64     `v:"zones"`   // a hash of its zones; 0 if it has counted the whole balance
 	Sighted state.Time `v:"sighted"` // when it first saw the SKU
 	// Gap is the units known to have been there, minus the book. A deficit counts as a negative book.
-	Gap int64 `v:"gap"`
+	Gap     int64 `v:"gap"`
+	Deficit int64 `v:"deficit"` // the part of Gap that no tag has shown
 	// Came is the units that came since, and whose tags no count has read yet. Those were not there to be missed.
 	Came int64 `v:"came"`
 	// Left is the units that left before the next count. No count can correct a miss of their tags.
@@ -99,7 +100,9 @@ func (p pastCounts) findSurplus() (surplus int64) {
 	recent := p[:min(len(p), surplusCounts)]
 	for i, later := range recent {
 		for _, earlier := range recent[i+1:] {
-			if later.Zones == 0 && earlier.Zones == 0 && later.Sighted-earlier.Sighted >= surplusGap {
+			// A deficit alone is more often a receipt that is late.
+			hasTags := later.Gap > later.Deficit || earlier.Gap > earlier.Deficit
+			if hasTags && later.Zones == 0 && earlier.Zones == 0 && later.Sighted-earlier.Sighted >= surplusGap {
 				surplus = max(surplus, min(later.Gap, earlier.Gap))
 			}
 		}

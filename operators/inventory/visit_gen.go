@@ -597,16 +597,19 @@ func (x *TransferItem) Visit(v state.Visitor) {
 
 func (x *PastCount) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(8).Uint(x.Session).Uint(x.Zones).Int(int64(x.Sighted)).Int(x.Gap).Int(x.Came).Int(x.Left).Int(int64(x.MissRate)).Bool(x.IsElsewhere))
+		e.End(e.Fields(9).Uint(x.Session).Uint(x.Zones).Int(int64(x.Sighted)).Int(x.Gap).Int(x.Deficit).Int(x.Came).Int(x.Left).Int(int64(x.MissRate)).
+			Bool(x.IsElsewhere))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(8).Uint(&x.Session).Uint(&x.Zones).Int((*int64)(&x.Sighted)).Int(&x.Gap).Int(&x.Came).Int(&x.Left).Int((*int64)(&x.MissRate)).Bool(&x.IsElsewhere)
+		d.Fields(9).Uint(&x.Session).Uint(&x.Zones).Int((*int64)(&x.Sighted)).Int(&x.Gap).Int(&x.Deficit).Int(&x.Came).Int(&x.Left).Int((*int64)(&x.MissRate)).
+			Bool(&x.IsElsewhere)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(64)
+		b.Add(73)
 	} else {
 		v.Uint("session", &x.Session)
 		v.Uint("zones", &x.Zones)
 		v.Time("sighted", &x.Sighted)
 		v.Int("gap", &x.Gap)
+		v.Int("deficit", &x.Deficit)
 		v.Int("came", &x.Came)
 		v.Int("left", &x.Left)
 		v.Decimal("miss_rate", &x.MissRate)

@@ -163,3 +163,14 @@ func TestShortfallsThatProveALoss(t *testing.T) {
 		})
 	}
 }
+
+func TestCountsOfAnEmptyShelfKeepItsDeficit(t *testing.T) {
+	s := openCountedStore(t, 2, 1) // item 1 keeps the counts from being empty
+	s.countDaily(readAll)
+	s.tellLines("sell receipt=R1\nline=1 sku=item-0 quantity=6 unit_price=9")
+	s.units[0] = 0
+	s.countDaily(readAll)
+	s.countDaily(readAll)
+	s.receiveUnits(5)
+	s.checkPromises("after the late receipt")
+}
