@@ -71,7 +71,8 @@ func (m *Detector) deadline(at *site) state.Time {
 }
 
 func (m *Detector) mayScanInBackground(at *site) bool {
-	return m.Last-m.Began <= briefScan && m.isConfirmed() && (m.Entered >= m.Began || m.Pause > at.maxSilence)
+	return m.Last-m.Began <= briefScan && m.isConfirmed() && (m.Entered >= m.Began || m.Pause > maxSilence) &&
+		at.maxSilence != districtSilence
 }
 
 // noteDelay learns from a ping how long the device holds its pings back. The least delay comes from a wrong
@@ -114,5 +115,8 @@ func (t *Track) awaitUpload(c operators.Context, at *site) state.Time {
 	// Wait for all readings up to the deadline, if the end is then still known in time. Always wait for the next scan.
 	allReadings := min(deadline+delay, near+at.maxSilence+t.clockLag())
 	nextScan := min(near+m.Pause, sent) + delay
+	if m.mayScanInBackground(at) {
+		nextScan = deadline + delay
+	}
 	return max(0, max(allReadings, nextScan)+uploadSlack-c.LogTime())
 }

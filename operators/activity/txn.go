@@ -133,7 +133,11 @@ func (tx *txn) absorbReading(row string, t *Track, r *Reading) bool {
 	}
 	operators.CountForgotten(tx.c, "late_beacon_pings", 1)
 	at := t.newSite(nil, tx.c.Level())
-	if closed := r.At + at.maxSilence; at.scaledStrength(r) >= state.One && closed > past.Stays[i].Closed {
+	silence := at.maxSilence
+	if s := &past.Stays[i]; s.Last-s.From <= briefScan {
+		silence = max(silence, backgroundSilence)
+	}
+	if closed := r.At + silence; at.scaledStrength(r) >= state.One && closed > past.Stays[i].Closed {
 		stays := slices.Clone(past.Stays)
 		stays[i].Closed = closed
 		tx.o.stays.Set(tx.c, row, Stays{Stays: stays})
