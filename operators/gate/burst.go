@@ -124,6 +124,9 @@ func (o *Checkout) recordExitRead(c operators.Context, e *event.TagPassed, p Pas
 	b.addRead(e, max(m.Sold, m.Till, m.Returned))
 	p.Signal, p.Earlier = b.Latest, b.Earlier
 
+	if b.Earlier == 1 && b.Began == e.Time && b.Began-b.Since > departureSpan && m.Covered == b.Since {
+		o.reportSecondBurst(c, row.List, b)
+	}
 	i := slices.IndexFunc(row.List, func(s Stay) bool { return !s.Passage.IsFound && s.includesRead(e) })
 	switch {
 	case b.isStray():
@@ -138,6 +141,16 @@ func (o *Checkout) recordExitRead(c operators.Context, e *event.TagPassed, p Pas
 		o.extendStay(c, &row.List[i], &p)
 	}
 	o.stays.Set(c, "", row)
+}
+
+// reportSecondBurst tells the gates that a tag which has taken a sale is still in range.
+func (o *Checkout) reportSecondBurst(c operators.Context, stays []Stay, b *Bursts) {
+	for i := range stays {
+		if p := &stays[i].Passage; p.Time == b.Since && p.Role == event.RoleExit {
+			p.Earlier = 1
+			o.Judged.Emit(c, stays[i].Location, new(*p))
+		}
+	}
 }
 
 // isOvertakenBy reports whether a stay was only a stray read before a departure. The departure then needs a passage of

@@ -41,7 +41,7 @@ type Passage struct {
 
 	// The rest is set only at exits.
 	Signal  event.Signal `v:"signal" since:"feature.ExitEvidence"`              // of its strongest burst
-	Earlier int64        `v:"earlier" since:"feature.ExitEvidence" rare:"true"` // the tag's bursts before it
+	Earlier int64        `v:"earlier" since:"feature.ExitEvidence" rare:"true"` // the tag's other bursts, when last sent
 	Sold    state.Time   `v:"sold" since:"feature.ExitEvidence" rare:"true"`    // time of the sale that names the tag
 	IsFound bool         `v:"found" since:"feature.ExitEvidence" rare:"true"`   // the tag was seen in the store again
 	IsStray bool         `v:"stray" since:"feature.ExitEvidence" rare:"true"`   // it was found sitting near the exit

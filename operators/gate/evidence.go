@@ -39,7 +39,7 @@ func (o *Operator) judgeExit(c operators.Context, e *Passage) {
 
 	isSearched := known && !before.Cleared && !before.IsFound && before.IsFaint == p.IsFaint
 	switch {
-	case p.Cleared || p.IsFound:
+	case p.Cleared || p.IsFound, known && p.IsFaint && p.Earlier > before.Earlier: // the last may be on display
 		o.settlePassage(c, &v)
 	case v.Cover == "" && !isSearched:
 		o.seekCover(c, &v)

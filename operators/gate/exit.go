@@ -28,6 +28,8 @@ type Verdict struct {
 const (
 	// tillWindow is how far apart a till's read and its sale may be.
 	tillWindow = 5 * state.Minute
+	// quickReturn is how soon customers return goods that they have not carried out.
+	quickReturn = 5 * state.Minute
 	// maxRevised bounds the passages that one call revises, to fit its effects.
 	//
 	// Limit (stores): RFID tags marked as returned by one return that lists no EPCs.
@@ -160,13 +162,16 @@ func (o *Operator) undoSales(c operators.Context, ret *Movement) {
 	if o.isComparing(c, ret.SKU) { // a free unit may belong to a tag that has left
 		sales, hasMore = nil, true
 	}
+	isWeighed := c.Level() >= feature.ExitEvidence
 	for _, m := range sales {
+		if isWeighed && len(others) > 0 && ret.Time-m.Time-m.Offset > quickReturn {
+			continue // its buyer is more likely to linger
+		}
 		if n := min(units, m.freeUnits()); n > 0 && m.Time <= ret.Time {
 			m.Exited, units = m.Exited+n, units-n
 			o.saveMovement(c, &m)
 		}
 	}
-	isWeighed := c.Level() >= feature.ExitEvidence
 	if isWeighed && units > 0 {
 		left := o.clearCarriedIn(c, ret, units)
 		unread, units = unread-(units-left), left

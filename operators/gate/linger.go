@@ -62,8 +62,9 @@ func (t *AlertTally) forgetOldTags() {
 // acceptOldSale counts a tag that has met an old sale with a free unit, and reports whether that sale may cover it.
 func (o *Operator) acceptOldSale(c operators.Context, v *Verdict, m *Movement) bool {
 	rules := o.readPolicy(c)
-	beyond := v.Passage.Time - m.Time - rules.SaleWindow
-	if beyond <= 0 { // a slow clock has only made the sale seem old
+	// The correction of a fast clock does not age the sale, which may be from a lane whose clock is right.
+	beyond := v.Passage.Time - m.Time - max(0, m.Offset) - rules.SaleWindow
+	if beyond <= 0 { // a wrong clock has only made the sale seem old
 		return true
 	}
 	// The tag's own sale may yet arrive. The tag tries again shortly before its alert is due.

@@ -669,3 +669,27 @@ func TestBacklogThatArrivesBesideNewSales(t *testing.T) {
 		t.Errorf("alerts wait for %d min after one outage; want at most 25", wait/minute)
 	}
 }
+
+func TestNewDisplayThatIsReadAgainLeavesTheSaleToALingerer(t *testing.T) {
+	s := openNoisyShop(t)
+	arrivals := promptTills.serveCustomers(hour, 40)
+	for i := range 20 {
+		arrivals = append(arrivals, onTime(readStray(hour+state.Time(i)*9*minute+minute, fmt.Sprint("B", 100+i))))
+	}
+	s.sendArrivals(arrivals...)
+	s.waitUntil(day)
+	before := s.alerts
+	s.sendInputs(sellUnits(day, "S1", 1), readStray(day+minute, "A1"), readStray(day+9*minute, "A1"),
+		carryOut(day+20*minute, "A2"))
+	if s.waitUntil(day + hour); s.alerts != before {
+		t.Errorf("%d alerts; want none", s.alerts-before)
+	}
+}
+
+func TestReturnLeavesTheSaleOfALingerer(t *testing.T) {
+	s := openNoisyShop(t)
+	s.sendArrivals(promptTills.serveCustomers(hour, 20)...)
+	s.sendInputs(sellUnits(day, "S1", 1), returnUnit(day+20*minute, ""), carryOut(day+25*minute, "A1"))
+	s.waitUntil(day + hour)
+	s.expectStanding("after the buyer has left", "")
+}
