@@ -109,10 +109,11 @@ func (g *storeGenerator) recordAtTill(at time.Duration, typ string, goods []*gar
 			arrival = at + g.drawTime(minTillDelay, maxTillDelay)
 		}
 		stamped += k.clockLead
-		isOffline = arrival >= outageStart && arrival < outageEnd
+		isOffline = arrival%outageCycle >= outageStart && arrival%outageCycle < outageEnd
 	}
 	if isOffline { // the tills send their backlog within five minutes
-		arrival = outageEnd + 5*time.Minute*((arrival-outageStart)/time.Second)/((outageEnd-outageStart)/time.Second)
+		elapsed, length := arrival%outageCycle-outageStart, outageEnd-outageStart
+		arrival += length - elapsed + 5*time.Minute*(elapsed/time.Second)/(length/time.Second)
 	}
 	var lines []object
 	for i, tag := range goods {

@@ -21,6 +21,7 @@ const (
 
 	outageStart = outageDay*day + 12*time.Hour
 	outageEnd   = outageStart + 3*time.Hour
+	outageCycle = 10 * day // after which the outage recurs
 
 	theftPercent = 3 // of departures
 	lossPercent  = 5 // of SKUs, which lose one unit that no reader sees leave
@@ -49,7 +50,8 @@ type scenario struct {
 }
 
 var (
-	noisyStore = scenario{name: "Noisy store", days: 12, skus: 300, depths: usualDepths, departures: 500,
+	// Its 30 scored days have about 440 thefts. With a third as many, a share varies by 2.5 points from seed to seed.
+	noisyStore = scenario{name: "Noisy store", days: 32, skus: 300, depths: usualDepths, departures: 500,
 		isNoisy: true, hasLosses: true, hasPhones: true}
 	cleanStore = scenario{name: "Clean store", days: 12, skus: 300, depths: usualDepths, departures: 500}
 

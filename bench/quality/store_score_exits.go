@@ -80,7 +80,8 @@ func (s *exitScorer) scoreThefts(score *exitScore, caught map[string]time.Durati
 			continue
 		}
 		// The outage also holds back the sales of the minutes before it.
-		isOffline := s.history.isNoisy && theft.at >= outageStart-maxTillDelay && theft.at < outageEnd
+		inCycle := theft.at % outageCycle
+		isOffline := s.history.isNoisy && inCycle >= outageStart-maxTillDelay && inCycle < outageEnd
 		alerted, isCaught := caught[theft.tag.epc]
 		isInTime := isCaught && (isOffline || alerted-theft.at <= alertDeadline)
 		score.recall.addCase(isInTime)

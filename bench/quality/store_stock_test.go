@@ -68,7 +68,7 @@ func TestNoisyStoreHasItsNoise(t *testing.T) {
 	}
 }
 
-// The truth must follow from the messages, except for the wrong opening figures and the losses.
+// The truth must follow from the messages, except for the wrong opening figures, the thefts and the losses.
 func TestStockFollowsFromMessages(t *testing.T) {
 	h := generateStore(1, wrongBookStore)
 	book := map[string]int{}
@@ -90,10 +90,16 @@ func TestStockFollowsFromMessages(t *testing.T) {
 			continue
 		}
 		delay := seasonStart.Add(m.arrival).Sub(e.Time) + tillClockLead
-		isBacklog := m.arrival >= outageEnd && m.arrival < outageEnd+5*time.Minute
-		isInOutage := m.arrival >= outageStart && m.arrival < outageEnd
+		inCycle := m.arrival % outageCycle
+		isBacklog := inCycle >= outageEnd && inCycle < outageEnd+5*time.Minute
+		isInOutage := inCycle >= outageStart && inCycle < outageEnd
 		if delay < minTillDelay || delay > maxTillDelay && !isBacklog || isInOutage {
 			t.Errorf("a sale arrives at %s, %v late", formatMoment(m.arrival), delay)
+		}
+	}
+	for _, fact := range h.journal {
+		if fact.kind == stolen {
+			book[skuName(fact.tag.sku)]--
 		}
 	}
 	var wrong, robbed fraction

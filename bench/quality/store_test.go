@@ -7,7 +7,7 @@ import (
 	"anabranch.dev/internal/testing/tier"
 )
 
-// Tune on seeds 1 to 9, never on these.
+// Tune on seeds 1 to 20, never on these.
 func TestStoreWithAllNoise(t *testing.T) {
 	tier.Require(t, tier.Full) // applies five stores twice for each seed
 	for _, seed := range []uint64{101, 102} {
