@@ -72,6 +72,7 @@ func TestNoisyStoreHasItsNoise(t *testing.T) {
 func TestStockFollowsFromMessages(t *testing.T) {
 	h := generateStore(1, wrongBookStore)
 	book := map[string]int{}
+	var prompt fraction
 	for _, m := range h.messages {
 		var e struct {
 			SKU      string
@@ -89,11 +90,15 @@ func TestStockFollowsFromMessages(t *testing.T) {
 		if m.typ != "sale.completed" {
 			continue
 		}
-		delay := seasonStart.Add(m.arrival).Sub(e.Time) + tillClockLead
+		delay := seasonStart.Add(m.arrival).Sub(e.Time)
 		inCycle := m.arrival % outageCycle
 		isBacklog := inCycle >= outageEnd && inCycle < outageEnd+5*time.Minute
 		isInOutage := inCycle >= outageStart && inCycle < outageEnd
-		if delay < minTillDelay || delay > maxTillDelay && !isBacklog || isInOutage {
+		isPrompt := delay < minTillDelay-tillClockLead // only the prompt lane, whose clock is fast, arrives so early
+		if !isBacklog {
+			prompt.addCase(isPrompt)
+		}
+		if delay < -tillClockLead || delay > maxTillDelay && !isBacklog || isInOutage {
 			t.Errorf("a sale arrives at %s, %v late", formatMoment(m.arrival), delay)
 		}
 	}
@@ -114,6 +119,7 @@ func TestStockFollowsFromMessages(t *testing.T) {
 			t.Errorf("%s: the messages add up to %d units; want %d", skuName(sku), got, want)
 		}
 	}
+	checkRate(t, "sales of the prompt lane", prompt, 0.25, 0.04)
 	checkRate(t, "SKUs with a wrong book", wrong, 1.0/3, 0.001)
 	checkRate(t, "SKUs with a loss", robbed, 0.05, 0.001)
 }
