@@ -32,7 +32,8 @@ type Alert struct {
 
 	Execution *event.ExecutionAlert `v:"execution" since:"feature.PlaceScores" rare:"true"` // in place of Stock
 
-	// For a withdrawn `unsold_exit`, why its last tags were withdrawn: `sold` or `seen_again`.
+	// For a withdrawn `unsold_exit`, why its last tags were withdrawn: `sold` or `seen_again`. For `pos_offline`:
+	// `pos_online`, `explained` or `replaced`.
 	WithdrawalReason string `v:"withdrawal_reason" since:"feature.ExitEvidence" rare:"true"`
 }
 

@@ -106,6 +106,9 @@ func (o *AlertRouter) addAlertItem(r operators.Reader, to operators.Listing) {
 	if item.addTo(to); to.IsWanted() && a.Stock != nil {
 		decimals := cmp.Or(o.Products.Get(r, item.SKU), noProduct).Decimals
 		item.Message = describeStockAlert(a.Stock, decimals)
+		if a.State == StateWithdrawn && a.Stock.Kind == event.AlertTillsOffline {
+			item.Message = describePastOutage(a.WithdrawalReason)
+		}
 		if s := a.Stock; s.Name != "" || len(s.Variant) > 0 {
 			item.Message = event.FormatProduct(s.SKU, s.Name, s.Variant) + ": " + item.Message + o.describeNearest(r, s, decimals)
 		}
@@ -190,6 +193,14 @@ func describeStockAlert(a *event.StockAlert, decimals int64) string {
 		return "Supplier order " + a.Document + " has missed its date."
 	}
 	return a.Kind
+}
+
+// describePastOutage words a withdrawn alert, which must not say that theft alerts are on hold.
+func describePastOutage(reason string) string {
+	if reason == event.WithdrawnTillsOnline {
+		return "The POS was offline. Sales are arriving again, so theft alerts resume."
+	}
+	return "The POS appeared to be offline. This alert no longer applies."
 }
 
 // describeWait tells staff that the goods left well before the alert, so that nobody is stopped at the door for it.

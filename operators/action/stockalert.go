@@ -80,6 +80,11 @@ var proposalOutcomes = map[string]string{OutcomeBought: event.ProposalAccepted, 
 // reviseStockAlert brings a gate's alert up to date. One that is withdrawn wholly keeps its last tags.
 func (o *AlertRouter) reviseStockAlert(c operators.Context, e *event.AlertRegistered) {
 	kept, _ := o.owners.Get(c, "")
+	if e.Withdrawn != nil && kept.Stock != nil && kept.Stock.Kind == event.AlertTillsOffline { // it has no tags
+		kept.Withdrawn, kept.WithdrawalReason = true, e.Withdrawn.Reason
+		o.owners.Set(c, "", kept)
+		return
+	}
 	if kept.Stock == nil || kept.Stock.Gate == nil {
 		return
 	}

@@ -135,7 +135,7 @@ type DeliveryDifference struct {
 // alert, entirely or for some tags.
 type AlertRevised struct {
 	Alert    string `v:"alert"`    // the `id` of the `stock.alert` that is revised
-	Kind     string `v:"kind"`     // the alert's kind: `unsold_exit` or `delivery_mismatch`
+	Kind     string `v:"kind"`     // the alert's kind: `unsold_exit`, `delivery_mismatch` or `pos_offline`
 	Location string `v:"location"` // the location
 	Document string `v:"document"` // the delivery number, if any
 	// In `alert.extended`, additional unsold tags; in `alert.withdrawn`, tags that were not stolen.
@@ -143,13 +143,18 @@ type AlertRevised struct {
 	Remaining int64 `v:"remaining"` // the number of tags that are still unsold; if it is 0, the whole alert is withdrawn
 
 	// Why tags are withdrawn. `sold`: a sale, shipment or transfer explains them. `seen_again`: they are in the store.
+	// For `pos_offline`, `pos_online`: sales arrive again. `explained`: the departures were not unpaid after all.
+	// `replaced`: a newer alert follows.
 	Reason string `v:"reason" since:"feature.ExitEvidence" rare:"true"`
 }
 
-// Reasons for which tags are withdrawn from an alert.
+// Reasons for which an alert, or some of its tags, are withdrawn.
 const (
-	WithdrawnSold      = "sold"
-	WithdrawnSeenAgain = "seen_again"
+	WithdrawnSold        = "sold"
+	WithdrawnSeenAgain   = "seen_again"
+	WithdrawnTillsOnline = "pos_online"
+	WithdrawnExplained   = "explained"
+	WithdrawnReplaced    = "replaced"
 )
 
 // DeliveryConfirmed ("delivery.confirmed") reports that the RFID tags read at a dock door exactly match a delivery or

@@ -112,7 +112,7 @@ func (o *Operator) compareAtOnce(c operators.Context, id string, d *Delivery, a 
 // countLines returns what some lines expect, and how much of that was found.
 func (o *Operator) countLines(c operators.Context, lines []*Movement) (counts []event.DeliveryDifference) {
 	for _, m := range lines {
-		if found := m.Quantity - m.freeUnits(); found > 0 || o.isTagged(c, m.SKU) {
+		if found := m.Quantity - m.freeUnits(); found > 0 || isTagged(o.Products.Get(c, m.SKU)) {
 			counts = append(counts, event.DeliveryDifference{SKU: m.SKU, Expected: m.Quantity, Found: found})
 		}
 	}
@@ -143,9 +143,8 @@ func listDifferences(counts []event.DeliveryDifference) (differences []event.Del
 	return differences, expected, found
 }
 
-// isTagged reports whether a door can be expected to see an SKU's units.
-func (o *Operator) isTagged(c operators.Context, sku string) bool {
-	p := o.Products.Get(c, sku)
+// isTagged reports whether a door can be expected to see a product's units.
+func isTagged(p *event.Product) bool {
 	return p != nil && p.GTIN != "" && p.Decimals == 0
 }
 

@@ -96,6 +96,9 @@ type shop struct {
 	evidence *event.ExitEvidence // of the latest alert
 	reason   string              // of the latest withdrawal
 	outages  int                 // alerts of offline tills
+
+	outageAlert string // the id of the one that stands
+	outageEnd   string // why the latest was withdrawn
 }
 
 var glns = map[string]string{"S1": "4012345000115", "S2": "4012345000122"}
@@ -163,7 +166,10 @@ func (s *shop) followOutput(effects *operatortest.Effects, err error) {
 			s.standing[e.Location+e.Document] = []string{fmt.Sprintf("%s/%s=%d", e.Location, e.Document, e.Units)}
 		case *event.StockAlert:
 			if e.Kind == event.AlertTillsOffline {
-				s.outages++
+				if s.outageAlert != "" {
+					s.t.Errorf("a second alert of offline tills while %s stands", s.outageAlert)
+				}
+				s.outages, s.outageAlert = s.outages+1, r.ID
 			}
 			if e.Gate != nil {
 				s.alerts, s.evidence = s.alerts+1, e.Gate.Evidence
@@ -180,6 +186,10 @@ func (s *shop) followOutput(effects *operatortest.Effects, err error) {
 }
 
 func (s *shop) reviseAlert(name string, e *event.AlertRevised) {
+	if e.Kind == event.AlertTillsOffline {
+		s.withdrawOutage(name, e)
+		return
+	}
 	list, tags := s.standing[e.Alert], nameTags(e.Tags)
 	if len(list) == 0 {
 		s.t.Fatalf("%s %+v of an alert that does not stand", name, e)
@@ -193,6 +203,13 @@ func (s *shop) reviseAlert(name string, e *event.AlertRevised) {
 	if s.standing[e.Alert] = list; int64(len(list)) != e.Remaining {
 		s.t.Errorf("%s %+v leaves %v", name, e, list)
 	}
+}
+
+func (s *shop) withdrawOutage(name string, e *event.AlertRevised) {
+	if name != "alert.withdrawn" || e.Alert != s.outageAlert {
+		s.t.Fatalf("%s %+v; want a withdrawal of %q", name, e, s.outageAlert)
+	}
+	s.outageAlert, s.outageEnd = "", e.Reason
 }
 
 func nameTags(tags []event.Tag) (names []string) {

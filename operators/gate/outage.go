@@ -18,6 +18,7 @@ type Outage struct {
 	Ended    state.Time `v:"ended"`     // when the tills last came back
 	CaughtUp state.Time `v:"caught_up"` // until when their stored sales may still arrive
 	Alerted  state.Time `v:"alerted"`
+	Alert    string     `v:"alert" since:"feature.ExitEvidence" rare:"true"` // decision id, while it stands
 }
 
 // Arrival is the log time of an incident's first passage.
@@ -99,6 +100,9 @@ func (o *Operator) noteExplained(c operators.Context, arrived state.Time) {
 	if run.Unpaid--; run.Unpaid == int64(len(run.Latest)) && run.Unpaid > 0 {
 		run.Since = run.Latest[0].Time
 	}
+	if run.Alert != "" && !t.areOffline(c.LogTime()) {
+		o.reviseAlert(c, o.Withdrawn, run.endAlert(c.Key(), event.WithdrawnExplained))
+	}
 	o.tills.Set(c, "", t)
 }
 
@@ -125,6 +129,9 @@ func (o *Operator) noteSale(c operators.Context, at state.Time) {
 	}
 	if run.Unpaid = int64(len(run.Latest)); run.Unpaid > 0 {
 		run.Since = run.Latest[0].Time
+	}
+	if run.Alert != "" && !t.areOffline(now) {
+		o.reviseAlert(c, o.Withdrawn, run.endAlert(c.Key(), event.WithdrawnTillsOnline))
 	}
 	o.tills.Set(c, "", t)
 }
@@ -161,7 +168,17 @@ func (o *Operator) alertOutage(c operators.Context) {
 	if t.Outage.Alerted >= t.Outage.Since || t.Outage.Alerted != 0 && c.LogTime()-t.Outage.Alerted < outageAlertGap {
 		return
 	}
+	if t.Outage.Alert != "" { // a short run has ended without a sale
+		o.reviseAlert(c, o.Withdrawn, t.Outage.endAlert(c.Key(), event.WithdrawnReplaced))
+	}
 	t.Outage.Alerted = c.LogTime()
+	t.Outage.Alert = o.emitAlert(c, &event.StockAlert{Kind: event.AlertTillsOffline, Found: t.Outage.Unpaid})
 	o.tills.Set(c, "", t)
-	o.emitAlert(c, &event.StockAlert{Kind: event.AlertTillsOffline, Found: t.Outage.Unpaid})
+}
+
+// endAlert forgets the alert that stands, and returns its withdrawal.
+func (o *Outage) endAlert(location, reason string) *event.AlertRevised {
+	id := o.Alert
+	o.Alert = ""
+	return &event.AlertRevised{Alert: id, Kind: event.AlertTillsOffline, Location: location, Reason: reason}
 }

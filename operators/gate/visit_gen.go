@@ -661,12 +661,21 @@ func (x *Outage) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Int(x.Unpaid).Int(int64(x.Since)).Structs(e, len(x.Latest), func(i int) state.Visitable { return &x.Latest[i] }).Int(int64(x.Ended)).
 			Int(int64(x.CaughtUp)).Int(int64(x.Alerted)))
+		if e.Level() >= feature.ExitEvidence && (x.Alert != "") {
+			e.End(e.Fields(1).String(x.Alert))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).Int(&x.Unpaid).Int((*int64)(&x.Since))
 		state.VisitStructs(v, "latest", &x.Latest)
 		d.Fields(3).Int((*int64)(&x.Ended)).Int((*int64)(&x.CaughtUp)).Int((*int64)(&x.Alerted))
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Alert)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(50).AddStructs(len(x.Latest), func(i int) state.Visitable { return &x.Latest[i] })
+		if b.Level() >= feature.ExitEvidence && (x.Alert != "") {
+			b.Add(5 + len(x.Alert))
+		}
 	} else {
 		v.Int("unpaid", &x.Unpaid)
 		v.Time("since", &x.Since)
@@ -674,6 +683,9 @@ func (x *Outage) Visit(v state.Visitor) {
 		v.Time("ended", &x.Ended)
 		v.Time("caught_up", &x.CaughtUp)
 		v.Time("alerted", &x.Alerted)
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Alert != "") {
+			v.String("alert", &x.Alert)
+		}
 	}
 }
 

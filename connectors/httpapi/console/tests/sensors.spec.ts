@@ -105,6 +105,12 @@ test("an offline POS is reported, and the alerts that it has delayed say so", as
   await page.goto(`${url}/#/store`);
   await clickButton(findCard(page, "Choose your store"), location);
   await expect(findCard(page, "Alerts")).toContainText("coat-0 passed the exit unsold earlier, at 2 Mar 2026");
+  await expect(findCard(page, "Alerts")).not.toContainText("on hold");
+  await checkView(page);
+  await page.goto(`${url}/#/alerts?state=withdrawn`);
+  await clickLink(page, "POS offline");
+  await expect(page.getByText("Sales are arriving from the POS again")).toBeVisible();
+  await expect(page.getByText("so theft alerts resume")).toBeVisible();
   await checkView(page);
 });
 

@@ -55,6 +55,8 @@ func renderStockAlert(a *action.Alert, w *ui.Page) {
 	w.Printf("%s at %s, sent %s\n", s.Kind, joinNonEmpty(s.Location, "/", s.Pool), formatLocalTime(a.Time))
 	if e := orEmpty(s.Gate).Evidence; e != nil {
 		w.Printf("%s at %s\n%s\n", describeDeparture(s), formatLocalTime(e.Time), explainExit(s.Gate))
+	} else if s.Kind == event.AlertTillsOffline && a.State == action.StateWithdrawn {
+		w.Printf("theft alerts were put on hold after %s without a sale\n", ui.Plural(s.Found, "departure"))
 	} else {
 		_, text := describeStockAlert(s)
 		w.Printf("%s\n", text)

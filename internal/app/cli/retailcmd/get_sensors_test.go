@@ -78,3 +78,14 @@ func TestGetAlertShowsExitEvidence(t *testing.T) {
 		E2   mug
 		E3   mug`, "get", "alert", "d-1", "--addr", clitest.ServeAnswer(t, http.StatusOK, doc, nil))
 }
+
+func TestGetAlertShowsThatAnOutageIsOver(t *testing.T) {
+	doc := marshalAnswer(t, &action.Alert{ID: "d-1", State: action.StateWithdrawn, Time: noon,
+		WithdrawalReason: event.WithdrawnTillsOnline,
+		Stock:            &event.StockAlert{Kind: event.AlertTillsOffline, Location: "S1", Found: 6}})
+	checkOutput(t, `alert d-1 withdrawn
+		pos_offline at S1, sent 2026-06-01 12:00:00
+		theft alerts were put on hold after 6 departures without a sale
+		withdrawn: sales are arriving again, so theft alerts resume`,
+		"get", "alert", "d-1", "--addr", clitest.ServeAnswer(t, http.StatusOK, doc, nil))
+}

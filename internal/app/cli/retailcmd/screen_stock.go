@@ -27,6 +27,9 @@ var stockLines = map[string]lineFormat{
 	}),
 	"alert.withdrawn": describeAs(func(r *event.AlertRevised) (string, string) {
 		text := "the alert about " + cmp.Or(formatTags(r.Tags), r.Document, "goods without a document")
+		if r.Kind == event.AlertTillsOffline {
+			text = "the alert about the offline POS"
+		}
 		text = joinNonEmpty(text, ": ", describeWithdrawal(r.Reason))
 		if r.Remaining > 0 {
 			text += fmt.Sprintf("; %d still unsold", r.Remaining)
@@ -64,6 +67,12 @@ func describeWithdrawal(reason string) string {
 		return "sold, shipped or transferred"
 	case event.WithdrawnSeenAgain:
 		return "seen in the store again"
+	case event.WithdrawnTillsOnline:
+		return "sales are arriving again, so theft alerts resume"
+	case event.WithdrawnExplained:
+		return "the departures were not unpaid after all"
+	case event.WithdrawnReplaced:
+		return "a newer alert replaces it"
 	}
 	return reason
 }

@@ -44,6 +44,8 @@ func TestScreenWordsStockRecords(t *testing.T) {
 		},
 		"alert.extended": {"unsold also 1 × mug, 4 in all": &event.AlertRevised{Tags: tags[:1], Remaining: 4}},
 		"alert.withdrawn": {
+			"withdrawn the alert about the offline POS: sales are arriving again, so theft alerts resume": &event.AlertRevised{
+				Kind: event.AlertTillsOffline, Reason: event.WithdrawnTillsOnline},
 			"withdrawn the alert about 1 × mug; 3 still unsold": &event.AlertRevised{Tags: tags[:1], Remaining: 3},
 			"withdrawn the alert about 1 × mug: seen in the store again": &event.AlertRevised{
 				Tags: tags[:1], Reason: event.WithdrawnSeenAgain},

@@ -35,6 +35,9 @@
     const texts: Record<string, string> = {
       sold: t("The goods were sold, shipped or transferred"),
       seen_again: t("The goods were seen in the store again"),
+      pos_online: t("Sales are arriving from the POS again"),
+      explained: t("The departures were not unpaid after all"),
+      replaced: t("A newer alert replaces this one"),
     };
     return texts[reason] ?? nameCode(reason);
   }
