@@ -194,6 +194,8 @@ type Difference struct {
 
 	// Unconfirmed is the part of Units that the read rate can explain. Those units are still promised.
 	Unconfirmed int64 `v:"unconfirmed" since:"feature.CountEvidence" rare:"true"`
+	// Unpaid is the part of Units that has left through an exit unpaid. Found excludes those units even without a count.
+	Unpaid int64 `v:"unpaid" since:"feature.ExitEvidence" rare:"true"`
 }
 
 // Kinds of differences.

@@ -7800,8 +7800,11 @@ func (x *Difference) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).String(x.Zone).String(x.Kind).String(x.SKU).String(x.GTIN).String(x.Pool).Int(x.Units).Int(x.Expected).Int(x.Found).String(x.Home).
 			Bool(x.Lasting))
-		if e.Level() >= feature.CountEvidence && (x.Unconfirmed != 0) {
+		if e.Level() >= feature.CountEvidence && (x.Unconfirmed != 0 || x.Unpaid != 0) {
 			e.End(e.Fields(1).Int(x.Unconfirmed))
+		}
+		if e.Level() >= feature.ExitEvidence && (x.Unpaid != 0) {
+			e.End(e.Fields(1).Int(x.Unpaid))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(10).String(&x.Zone).String(&x.Kind).String(&x.SKU).String(&x.GTIN).String(&x.Pool).Int(&x.Units).Int(&x.Expected).Int(&x.Found).String(&x.Home).
@@ -7809,9 +7812,15 @@ func (x *Difference) Visit(v state.Visitor) {
 		if d.Level() >= feature.CountEvidence && d.VisitsRare(false) {
 			d.Fields(1).Int(&x.Unconfirmed)
 		}
+		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.Unpaid)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(58 + len(x.Zone) + len(x.Kind) + len(x.SKU) + len(x.GTIN) + len(x.Pool) + len(x.Home))
-		if b.Level() >= feature.CountEvidence && (x.Unconfirmed != 0) {
+		if b.Level() >= feature.CountEvidence && (x.Unconfirmed != 0 || x.Unpaid != 0) {
+			b.Add(9)
+		}
+		if b.Level() >= feature.ExitEvidence && (x.Unpaid != 0) {
 			b.Add(9)
 		}
 	} else {
@@ -7825,8 +7834,11 @@ func (x *Difference) Visit(v state.Visitor) {
 		v.Int("found", &x.Found)
 		v.String("home", &x.Home)
 		v.Bool("lasting", &x.Lasting)
-		if v.Level() >= feature.CountEvidence && state.VisitsRare(v, x.Unconfirmed != 0) {
+		if v.Level() >= feature.CountEvidence && state.VisitsRare(v, x.Unconfirmed != 0 || x.Unpaid != 0) {
 			v.Int("unconfirmed", &x.Unconfirmed)
+		}
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.Unpaid != 0) {
+			v.Int("unpaid", &x.Unpaid)
 		}
 	}
 }

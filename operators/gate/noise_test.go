@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/gate"
 	"anabranch.dev/operators/inventory"
+	"anabranch.dev/operators/shelf"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail/ordering"
 	"anabranch.dev/topology/retail/stores"
@@ -667,5 +668,18 @@ func TestBacklogThatArrivesBesideNewSales(t *testing.T) {
 	}
 	if wait := s.lookUpSensors().AlertWait; wait > 25*minute {
 		t.Errorf("alerts wait for %d min after one outage; want at most 25", wait/minute)
+	}
+}
+
+func TestShelfSaysThatAUnitLeftUnpaid(t *testing.T) {
+	s := openNoisyShop(t)
+	s.expectQuickAlert(hour, "B1")
+	s.waitUntil(hour + minute)
+	answer, err := s.Query(stores.StageShelf, "shelf", "S1", &shelf.Question{Differences: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if d := answer.(*shelf.ShelfAnswer).Page.Differences; len(d) != 1 || d[0].Units != 1 || d[0].Unpaid != 1 {
+		t.Errorf("differences = %+v; want one unit that is unpaid", d)
 	}
 }

@@ -114,6 +114,7 @@ func (v *comparison) listDifferences() (list []event.Difference) {
 			Units: gap, Expected: book, Found: book + gap}
 		if gap < 0 {
 			d.Kind, d.Units, d.Zone = event.DifferenceMissing, -gap, cmp.Or(b.Lost, d.Zone, cmp.Or(v.listHomes()...))
+			d.Unpaid = clampUnits(int64(len(b.Taken))-b.Overdrawn, 0, d.Units)
 		}
 		list = append(list, d)
 	}

@@ -68,6 +68,11 @@ test("a location shows what its exit has learned, and an alert its evidence", as
   await page.goto(`${url}/#/alerts/${(await findThefts())[0].id}`);
   await expect(findCard(page, "Evidence")).toContainText(/Peak signal\s*-44\sdBm/);
   await checkView(page);
+
+  await page.goto(`${url}/#/places/${location}?view=shelves`);
+  await expect(findRow(page, "coat-0")).toContainText("1 left through an exit unpaid");
+  await expect(findRow(page, "coat-0")).not.toContainText("missing");
+  await checkView(page);
 });
 
 test("an offline POS is reported, and the alerts that it has delayed say so", async ({ page, rig }) => {

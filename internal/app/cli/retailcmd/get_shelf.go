@@ -167,8 +167,15 @@ func describeDifference(d *event.Difference) string {
 	case event.DifferenceUnknown:
 		return fmt.Sprintf("%d of an unknown product", d.Units)
 	}
+	var unpaid string
+	if d.Unpaid > 0 {
+		unpaid = fmt.Sprintf("%d left through an exit unpaid", d.Unpaid)
+		if d.Unpaid == d.Units { // there may have been no count, so nothing was "found"
+			return joinNonEmpty(unpaid, ", from pool ", d.Pool)
+		}
+	}
 	text := joinNonEmpty(fmt.Sprintf("%d %s: %d expected, %d found", d.Units, d.Kind, d.Expected, d.Found), " in pool ", d.Pool)
-	return joinNonEmpty(text, "; ", describeUnconfirmed(d.Unconfirmed))
+	return joinNonEmpty(joinNonEmpty(text, "; ", unpaid), "; ", describeUnconfirmed(d.Unconfirmed))
 }
 
 // describeUnconfirmed words the units that a count has missed, but that its read rate can explain.

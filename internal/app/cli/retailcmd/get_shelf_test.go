@@ -112,6 +112,19 @@ func TestShelfShowsUnconfirmedUnits(t *testing.T) {
 		wall  mug  2 missing: 6 expected, 4 found; 1 unconfirmed, still promised`, "get", "shelf", "S1", "--addr", server.URL)
 }
 
+func TestDescribeUnpaidUnits(t *testing.T) {
+	for want, d := range map[string]event.Difference{
+		"1 left through an exit unpaid":                                   {Units: 1, Expected: 54, Found: 53, Unpaid: 1},
+		"2 left through an exit unpaid, from pool floor":                  {Units: 2, Expected: 54, Found: 52, Unpaid: 2, Pool: "floor"},
+		"3 missing: 54 expected, 51 found; 1 left through an exit unpaid": {Units: 3, Expected: 54, Found: 51, Unpaid: 1},
+	} {
+		d.Kind = event.DifferenceMissing
+		if got := describeDifference(&d); got != want {
+			t.Errorf("describeDifference(%+v) = %q; want %q", d, got, want)
+		}
+	}
+}
+
 func TestGetTag(t *testing.T) {
 	noon := state.TimeOf(time.Date(2026, 6, 1, 12, 0, 0, 0, time.Local))
 	for want, status := range map[string]rfid.TagStatus{

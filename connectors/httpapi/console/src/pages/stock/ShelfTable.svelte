@@ -36,8 +36,13 @@
     /><Cell label={t("Where")} value={item.zones.map(describeZone).join(", ")} />
     <Cell label={t("Finding")} wide>
       <div class="inline">
-        {#each item.differences as { kind, units, home, unconfirmed = 0 }, index (index)}
-          {#if units > unconfirmed}<Badge code={kind} text={describeDifference(kind, units - unconfirmed, home)} />{/if}
+        {#each item.differences as { kind, units, home, unconfirmed = 0, unpaid = 0 }, index (index)}
+          {const others = $derived(units - unconfirmed - unpaid)}
+          {#if others > 0}<Badge code={kind} text={describeDifference(kind, others, home)} />{/if}
+          {#if unpaid}<Badge
+              code={kind}
+              text={t("{count, number} left through an exit unpaid", { count: unpaid })}
+            />{/if}
         {:else}
           {#if !item.unconfirmed}<Badge
               tone={item.observed ? "good" : "neutral"}
