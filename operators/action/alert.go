@@ -33,8 +33,10 @@ type Alert struct {
 	Execution *event.ExecutionAlert `v:"execution" since:"feature.PlaceScores" rare:"true"` // in place of Stock
 
 	// For a withdrawn `unsold_exit`, why its last tags were withdrawn: `sold` or `seen_again`. For `pos_offline`:
-	// `pos_online`, `explained` or `replaced`.
+	// `pos_online`, `explained` or `replaced`. For master data: `corrected` or `replaced`.
 	WithdrawalReason string `v:"withdrawal_reason" since:"feature.ExitEvidence" rare:"true"`
+
+	MasterData *event.MasterDataAlert `v:"master_data" since:"feature.SharedGTINs" rare:"true"` // in place of Stock
 }
 
 func (a *Alert) isOpenAt(now state.Time) bool { return a.State == StateOpen && now <= a.Offer.Valid }

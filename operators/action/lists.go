@@ -19,9 +19,10 @@ const stateExpired = "expired"
 
 // What an alert is about.
 const (
-	AboutCustomer = "customer"
-	AboutStock    = "stock"
-	AboutStore    = "store"
+	AboutCustomer   = "customer"
+	AboutStock      = "stock"
+	AboutStore      = "store"
+	AboutMasterData = "master_data"
 )
 
 // AlertItem is an alert in a list.
@@ -46,7 +47,7 @@ func describeAlerts(read func(operators.Reader, operators.Listing)) []operators.
 		Filters: []operators.Filter{
 			{Name: "state", Help: "alert state",
 				Values: []string{StateOpen, StateAcknowledged, StateAnswered, StateWithdrawn, stateExpired}},
-			{Name: "about", Help: "alert subject", Values: []string{AboutCustomer, AboutStock, AboutStore}},
+			{Name: "about", Help: "alert subject", Values: []string{AboutCustomer, AboutStock, AboutStore, AboutMasterData}},
 			{Name: "kind", Help: "stock alert kind, such as unsold_exit, or action, such as tell_guide"},
 			{Name: operators.FilterLocation, Help: "responsible location"},
 			{Name: "staff", Help: "employee who was notified or handled the alert"},
@@ -99,6 +100,9 @@ func (o *AlertRouter) addAlertItem(r operators.Reader, to operators.Listing) {
 	if e := a.Execution; e != nil {
 		item.About, item.Kind, item.Location = AboutStore, "execution", e.Location
 		item.Message = fmt.Sprintf("The execution score is %s, below the threshold of %s. Its weakest component is %s.", e.Score, e.Bar, e.Weakest)
+	} else if m := a.MasterData; m != nil {
+		item.About, item.Kind, item.Location = AboutMasterData, m.Kind, m.Location()
+		item.Message = describeFault(a)
 	} else {
 		item.About, item.Kind, item.Location, item.SKU = AboutStock, a.Stock.Kind, a.Stock.Location, a.Stock.SKU
 		item.Staff = cmp.Or(a.Staff, a.Stock.Staff)
@@ -113,10 +117,35 @@ func (o *AlertRouter) addAlertItem(r operators.Reader, to operators.Listing) {
 			item.Message = event.FormatProduct(s.SKU, s.Name, s.Variant) + ": " + item.Message + o.describeNearest(r, s, decimals)
 		}
 	}
+	if m := a.MasterData; m != nil && m.Kind == event.AlertSharedGTIN {
+		for _, sku := range m.Names {
+			to.Tag("sku", sku)
+		}
+	}
 	if a.Stock != nil && a.Stock.Staff != item.Staff {
 		to.Tag("staff", a.Stock.Staff)
 	}
 	to.Show(item)
+}
+
+// describeFault words an alert about master data, briefly enough for a list. The alert itself has the remedy.
+func describeFault(a *Alert) string {
+	m := a.MasterData
+	names := strings.Join(m.Names, ", ")
+	if m.More {
+		names += ", …"
+	}
+	switch {
+	case a.WithdrawalReason == event.WithdrawnCorrected:
+		return "The master data of " + names + " has been corrected."
+	case m.Kind == event.AlertSharedGTIN:
+		return "Products " + names + " share GTIN " + m.Subject + ", so all their tags count for " + m.Used + "."
+	case m.Kind == event.AlertSharedGLN:
+		return "Locations " + names + " share GLN " + m.Subject + ", so all their EPCIS events count for " + m.Used + "."
+	case m.Kind == event.AlertSurveyBeacon:
+		return "The survey lists beacons that are not registered at this location: " + names + "."
+	}
+	return "The survey has an invalid signal strength for these beacons: " + names + "."
 }
 
 // maxNearest is how many places the sentence of an alert names.

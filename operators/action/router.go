@@ -1,6 +1,7 @@
 package action
 
 import (
+	"cmp"
 	"slices"
 
 	"anabranch.dev/operators"
@@ -42,6 +43,13 @@ type AlertOwner struct {
 	Execution *event.ExecutionAlert `v:"execution" since:"feature.PlaceScores" rare:"true"` // in place of Stock
 
 	WithdrawalReason string `v:"withdrawal_reason" since:"feature.ExitEvidence" rare:"true"` // of its last tags
+
+	MasterData *event.MasterDataAlert `v:"master_data" since:"feature.SharedGTINs" rare:"true"` // in place of Stock
+}
+
+// hasAlert reports whether the alert itself is kept here, and not at a customer.
+func (a *AlertOwner) hasAlert() bool {
+	return a.Stock != nil || a.Execution != nil || a.MasterData != nil
 }
 
 const (
@@ -88,6 +96,9 @@ func (o *AlertRouter) registerAlert(c operators.Context, e *event.AlertRegistere
 		owner = AlertOwner{Stock: fitStockAlert(c, e.Stock), Sent: c.LogTime()}
 	} else if e.Execution != nil {
 		owner = AlertOwner{Execution: e.Execution, Sent: c.LogTime()}
+	} else if e.MasterData != nil {
+		before, _ := o.owners.Get(c, "") // a renewal keeps the alert's time and answer
+		owner = AlertOwner{MasterData: e.MasterData, Sent: cmp.Or(before.Sent, c.LogTime()), Answer: before.Answer}
 	}
 	o.owners.Set(c, "", owner)
 	for n := range o.early.Count(c) {

@@ -43,13 +43,14 @@ func (o *AlertRouter) queryStockAlert(r operators.Reader, _ *AlertQuestion) (*Al
 	return o.readKeptAlert(r), nil
 }
 
-// readKeptAlert returns nil unless the alert is about stock or a store.
+// readKeptAlert returns nil unless the alert is about stock, a store or master data.
 func (o *AlertRouter) readKeptAlert(r operators.Reader) *Alert {
 	kept, _ := o.owners.Get(r, "")
-	if kept.Stock == nil && kept.Execution == nil {
+	if !kept.hasAlert() {
 		return nil
 	}
-	a := &Alert{ID: r.Key(), Time: kept.Sent, State: StateOpen, Stock: kept.Stock, Execution: kept.Execution}
+	a := &Alert{ID: r.Key(), Time: kept.Sent, State: StateOpen, Stock: kept.Stock, Execution: kept.Execution,
+		MasterData: kept.MasterData}
 	if kept.Answer != nil {
 		a.State, a.Outcome, a.Staff = StateAcknowledged, kept.Answer.Outcome, kept.Answer.Staff
 	}
@@ -65,7 +66,7 @@ func (o *AlertRouter) readKeptAlert(r operators.Reader) *Alert {
 func (o *AlertRouter) answerStockAlert(c operators.Context, e event.AlertAnswered) {
 	kept, _ := o.owners.Get(c, "")
 	before := cmp.Or(kept.Answer, &event.AlertAnswered{})
-	if (kept.Stock != nil || kept.Execution != nil) && before.Outcome == "" {
+	if kept.hasAlert() && before.Outcome == "" {
 		kept.Answer = &event.AlertAnswered{Outcome: e.Outcome, Staff: cmp.Or(e.Staff, before.Staff)}
 		o.owners.Set(c, "", kept)
 		if a, outcome := kept.Stock, proposalOutcomes[e.Outcome]; a != nil && a.Kind == event.AlertReplenish && outcome != "" {
@@ -77,10 +78,11 @@ func (o *AlertRouter) answerStockAlert(c operators.Context, e event.AlertAnswere
 // proposalOutcomes says which outcomes of a replenish alert also answer its proposal.
 var proposalOutcomes = map[string]string{OutcomeBought: event.ProposalAccepted, OutcomeDeclined: event.ProposalDeclined}
 
-// reviseStockAlert brings a gate's alert up to date. One that is withdrawn wholly keeps its last tags.
+// reviseStockAlert brings an alert up to date. One that is withdrawn wholly keeps its last tags.
 func (o *AlertRouter) reviseStockAlert(c operators.Context, e *event.AlertRegistered) {
 	kept, _ := o.owners.Get(c, "")
-	if e.Withdrawn != nil && kept.Stock != nil && kept.Stock.Kind == event.AlertTillsOffline { // it has no tags
+	hasNoTags := kept.MasterData != nil || kept.Stock != nil && kept.Stock.Kind == event.AlertTillsOffline
+	if e.Withdrawn != nil && hasNoTags {
 		kept.Withdrawn, kept.WithdrawalReason = true, e.Withdrawn.Reason
 		o.owners.Set(c, "", kept)
 		return

@@ -113,11 +113,14 @@ func (x *Alert) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockAlertLookup {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Execution != nil || x.WithdrawalReason != "") {
+		if e.Level() >= feature.PlaceScores && (x.Execution != nil || x.WithdrawalReason != "" || x.MasterData != nil) {
 			e.End(e.Fields(1).Optional(e, x.Execution != nil, x.Execution))
 		}
-		if e.Level() >= feature.ExitEvidence && (x.WithdrawalReason != "") {
+		if e.Level() >= feature.ExitEvidence && (x.WithdrawalReason != "" || x.MasterData != nil) {
 			e.End(e.Fields(1).String(x.WithdrawalReason))
+		}
+		if e.Level() >= feature.SharedGTINs && (x.MasterData != nil) {
+			e.End(e.Fields(1).Optional(e, x.MasterData != nil, x.MasterData))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.ID).Int((*int64)(&x.Time)).String(&x.State).String(&x.Outcome).String(&x.Staff)
@@ -136,6 +139,9 @@ func (x *Alert) Visit(v state.Visitor) {
 		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
 			d.Fields(1).String(&x.WithdrawalReason)
 		}
+		if d.Level() >= feature.SharedGTINs && d.VisitsRare(false) {
+			state.VisitOptional(v, "master_data", &x.MasterData)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(64+len(x.ID)+len(x.State)+len(x.Outcome)+len(x.Staff)+len(x.Purpose)+len(x.Segment)).AddStruct(true, &x.Offer).AddStruct(true, &x.Trigger).
 			AddStructs(len(x.Candidates), func(i int) state.Visitable { return &x.Candidates[i] }).
@@ -144,11 +150,14 @@ func (x *Alert) Visit(v state.Visitor) {
 		if b.Level() >= feature.StockAlertLookup {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Execution != nil || x.WithdrawalReason != "") {
+		if b.Level() >= feature.PlaceScores && (x.Execution != nil || x.WithdrawalReason != "" || x.MasterData != nil) {
 			b.Add(5).AddStruct(x.Execution != nil, x.Execution)
 		}
-		if b.Level() >= feature.ExitEvidence && (x.WithdrawalReason != "") {
+		if b.Level() >= feature.ExitEvidence && (x.WithdrawalReason != "" || x.MasterData != nil) {
 			b.Add(5 + len(x.WithdrawalReason))
+		}
+		if b.Level() >= feature.SharedGTINs && (x.MasterData != nil) {
+			b.Add(5).AddStruct(x.MasterData != nil, x.MasterData)
 		}
 	} else {
 		v.String("id", &x.ID)
@@ -166,11 +175,14 @@ func (x *Alert) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockAlertLookup {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Execution != nil || x.WithdrawalReason != "") {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Execution != nil || x.WithdrawalReason != "" || x.MasterData != nil) {
 			state.VisitOptional(v, "execution", &x.Execution)
 		}
-		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.WithdrawalReason != "") {
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.WithdrawalReason != "" || x.MasterData != nil) {
 			v.String("withdrawal_reason", &x.WithdrawalReason)
+		}
+		if v.Level() >= feature.SharedGTINs && state.VisitsRare(v, x.MasterData != nil) {
+			state.VisitOptional(v, "master_data", &x.MasterData)
 		}
 	}
 }
@@ -532,11 +544,14 @@ func (x *AlertOwner) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockAlertLookup {
 			e.End(e.Fields(4).Optional(e, x.Stock != nil, x.Stock).Int(int64(x.Sent)).Optional(e, x.Answer != nil, x.Answer).Bool(x.Withdrawn))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Execution != nil || x.WithdrawalReason != "") {
+		if e.Level() >= feature.PlaceScores && (x.Execution != nil || x.WithdrawalReason != "" || x.MasterData != nil) {
 			e.End(e.Fields(1).Optional(e, x.Execution != nil, x.Execution))
 		}
-		if e.Level() >= feature.ExitEvidence && (x.WithdrawalReason != "") {
+		if e.Level() >= feature.ExitEvidence && (x.WithdrawalReason != "" || x.MasterData != nil) {
 			e.End(e.Fields(1).String(x.WithdrawalReason))
+		}
+		if e.Level() >= feature.SharedGTINs && (x.MasterData != nil) {
+			e.End(e.Fields(1).Optional(e, x.MasterData != nil, x.MasterData))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Customer).String(&x.First)
@@ -552,16 +567,22 @@ func (x *AlertOwner) Visit(v state.Visitor) {
 		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
 			d.Fields(1).String(&x.WithdrawalReason)
 		}
+		if d.Level() >= feature.SharedGTINs && d.VisitsRare(false) {
+			state.VisitOptional(v, "master_data", &x.MasterData)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(10 + len(x.Customer) + len(x.First))
 		if b.Level() >= feature.StockAlertLookup {
 			b.Add(20).AddStruct(x.Stock != nil, x.Stock).AddStruct(x.Answer != nil, x.Answer)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Execution != nil || x.WithdrawalReason != "") {
+		if b.Level() >= feature.PlaceScores && (x.Execution != nil || x.WithdrawalReason != "" || x.MasterData != nil) {
 			b.Add(5).AddStruct(x.Execution != nil, x.Execution)
 		}
-		if b.Level() >= feature.ExitEvidence && (x.WithdrawalReason != "") {
+		if b.Level() >= feature.ExitEvidence && (x.WithdrawalReason != "" || x.MasterData != nil) {
 			b.Add(5 + len(x.WithdrawalReason))
+		}
+		if b.Level() >= feature.SharedGTINs && (x.MasterData != nil) {
+			b.Add(5).AddStruct(x.MasterData != nil, x.MasterData)
 		}
 	} else {
 		v.String("customer", &x.Customer)
@@ -572,11 +593,14 @@ func (x *AlertOwner) Visit(v state.Visitor) {
 			state.VisitOptional(v, "answer", &x.Answer)
 			v.Bool("withdrawn", &x.Withdrawn)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Execution != nil || x.WithdrawalReason != "") {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Execution != nil || x.WithdrawalReason != "" || x.MasterData != nil) {
 			state.VisitOptional(v, "execution", &x.Execution)
 		}
-		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.WithdrawalReason != "") {
+		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, x.WithdrawalReason != "" || x.MasterData != nil) {
 			v.String("withdrawal_reason", &x.WithdrawalReason)
+		}
+		if v.Level() >= feature.SharedGTINs && state.VisitsRare(v, x.MasterData != nil) {
+			state.VisitOptional(v, "master_data", &x.MasterData)
 		}
 	}
 }

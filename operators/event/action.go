@@ -203,6 +203,9 @@ type AlertRegistered struct {
 	Withdrawn *AlertRevised `v:"withdrawn" since:"feature.StockAlertLookup"`
 
 	Execution *ExecutionAlert `v:"execution" since:"feature.PlaceScores" rare:"true"` // in place of Stock
+
+	// Likewise. It is registered again, as it is by then, for as long as the fault exists.
+	MasterData *MasterDataAlert `v:"master_data" since:"feature.SharedGTINs" rare:"true"`
 }
 
 // RegisterStockAlert returns the registration of a stock alert that has been sent, as a level has it.

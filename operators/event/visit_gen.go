@@ -244,8 +244,11 @@ func (x *AlertRegistered) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockAlertLookup {
 			e.End(e.Fields(3).Optional(e, x.Stock != nil, x.Stock).Optional(e, x.Extended != nil, x.Extended).Optional(e, x.Withdrawn != nil, x.Withdrawn))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Execution != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Execution != nil || x.MasterData != nil) {
 			e.End(e.Fields(1).Optional(e, x.Execution != nil, x.Execution))
+		}
+		if e.Level() >= feature.SharedGTINs && (x.MasterData != nil) {
+			e.End(e.Fields(1).Optional(e, x.MasterData != nil, x.MasterData))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Alert).String(&x.Customer).String(&x.First)
@@ -257,13 +260,19 @@ func (x *AlertRegistered) Visit(v state.Visitor) {
 		if d.Level() >= feature.PlaceScores && d.VisitsRare(false) {
 			state.VisitOptional(v, "execution", &x.Execution)
 		}
+		if d.Level() >= feature.SharedGTINs && d.VisitsRare(false) {
+			state.VisitOptional(v, "master_data", &x.MasterData)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(15 + len(x.Alert) + len(x.Customer) + len(x.First))
 		if b.Level() >= feature.StockAlertLookup {
 			b.Add(15).AddStruct(x.Stock != nil, x.Stock).AddStruct(x.Extended != nil, x.Extended).AddStruct(x.Withdrawn != nil, x.Withdrawn)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Execution != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Execution != nil || x.MasterData != nil) {
 			b.Add(5).AddStruct(x.Execution != nil, x.Execution)
+		}
+		if b.Level() >= feature.SharedGTINs && (x.MasterData != nil) {
+			b.Add(5).AddStruct(x.MasterData != nil, x.MasterData)
 		}
 	} else {
 		v.String("alert", &x.Alert)
@@ -274,8 +283,11 @@ func (x *AlertRegistered) Visit(v state.Visitor) {
 			state.VisitOptional(v, "extended", &x.Extended)
 			state.VisitOptional(v, "withdrawn", &x.Withdrawn)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Execution != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Execution != nil || x.MasterData != nil) {
 			state.VisitOptional(v, "execution", &x.Execution)
+		}
+		if v.Level() >= feature.SharedGTINs && state.VisitsRare(v, x.MasterData != nil) {
+			state.VisitOptional(v, "master_data", &x.MasterData)
 		}
 	}
 }
@@ -3946,6 +3958,26 @@ func (x *MovedLine) Visit(v state.Visitor) {
 	} else {
 		v.Int("line", &x.Line)
 		v.Int("quantity", &x.Quantity)
+	}
+}
+
+func (x *MasterDataAlert) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Kind).String(x.Subject).Strings(e, x.Names).Bool(x.More).String(x.Used).String(x.Detail).String(x.Remedy))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Kind).String(&x.Subject)
+		state.VisitStrings(v, "names", &x.Names)
+		d.Fields(4).Bool(&x.More).String(&x.Used).String(&x.Detail).String(&x.Remedy)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(31 + len(x.Kind) + len(x.Subject) + len(x.Used) + len(x.Detail) + len(x.Remedy)).AddStrings(x.Names)
+	} else {
+		v.String("kind", &x.Kind)
+		v.String("subject", &x.Subject)
+		state.VisitStrings(v, "names", &x.Names)
+		v.Bool("more", &x.More)
+		v.String("used", &x.Used)
+		v.String("detail", &x.Detail)
+		v.String("remedy", &x.Remedy)
 	}
 }
 

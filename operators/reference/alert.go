@@ -5,27 +5,8 @@ import (
 	"strings"
 
 	"anabranch.dev/operators"
-)
-
-// MasterDataAlert ("master_data.alert") reports master data that was applied, but makes RFID reads or beacon pings
-// give wrong results.
-type MasterDataAlert struct {
-	Kind    string `v:"kind"`    // `shared_gtin`, `shared_gln`, `survey_beacon_unknown` or `survey_signal_invalid`
-	Subject string `v:"subject"` // the GTIN as 14 digits, the GLN, or the survey's location
-	// Up to 8 SKUs that share the GTIN, locations that share the GLN, or beacons of the survey, in sorted order.
-	Names  []string `v:"names"`
-	More   bool     `v:"more"`   // true if `names` is incomplete
-	Used   string   `v:"used"`   // the SKU that the GTIN's tags count for, or the location that the GLN refers to
-	Detail string   `v:"detail"` // what is wrong, and its effect
-	Remedy string   `v:"remedy"` // what to send to correct the master data
-}
-
-// Kinds of a [MasterDataAlert].
-const (
-	AlertSharedGTIN   = "shared_gtin"
-	AlertSharedGLN    = "shared_gln"
-	AlertSurveyBeacon = "survey_beacon_unknown"
-	AlertSurveySignal = "survey_signal_invalid"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 // maxAlertNames bounds an alert, and the work for it, if a whole catalogue has one placeholder as its GTIN.
@@ -37,28 +18,40 @@ const maxAlertNames = 8
 type Reported struct {
 	Names []string `v:"names"` // one more than maxAlertNames stands for all others
 	Used  string   `v:"used"`
+	Alert string   `v:"alert"` // decision id
 }
+
+// A fault is checked again for as long as it exists. Each check renews its entry in the list of alerts, which would
+// otherwise expire after a week. A survey is checked more often, because it is not notified of new beacons.
+const codeRecheck, surveyRecheck = state.Day, 10 * state.Minute
 
 // reportFault publishes an alert if it has a name or a Used that the last one lacked, so that resent master data
 // raises none. An alert without names says that the fault is gone.
-func (o *Operator) reportFault(c operators.Context, a MasterDataAlert) {
+func (o *Operator) reportFault(c operators.Context, a event.MasterDataAlert) {
 	last, wasReported := o.reported.Get(c, a.Kind)
 	if len(a.Names) == 0 {
 		if wasReported {
 			o.reported.Delete(c, a.Kind)
+			o.withdrawFault(c, last.Alert, event.WithdrawnCorrected)
 		}
 		return
 	}
-	names := a.Names[:min(len(a.Names), maxAlertNames+1)]
-	if a.Used == last.Used && slices.Equal(names, last.Names) {
-		return
-	}
-	o.reported.Set(c, a.Kind, Reported{Names: slices.Clone(names), Used: a.Used})
+	names, id := a.Names[:min(len(a.Names), maxAlertNames+1)], last.Alert
+	a.Names, a.More = names[:min(len(names), maxAlertNames)], len(names) > maxAlertNames
 	isNew := func(name string) bool { return !slices.Contains(last.Names, name) }
 	if a.Used != last.Used || slices.ContainsFunc(names, isNew) {
-		a.Names, a.More = names[:min(len(names), maxAlertNames)], len(names) > maxAlertNames
-		o.Alert.Emit(c, c.Key(), &a)
+		if wasReported {
+			o.withdrawFault(c, last.Alert, event.WithdrawnReplaced)
+		}
+		id = o.Alert.Emit(c, c.Key(), &a)
 	}
+	o.reported.Set(c, a.Kind, Reported{Names: slices.Clone(names), Used: a.Used, Alert: id})
+	o.AlertRegistered.Emit(c, id, &event.AlertRegistered{Alert: id, First: id, MasterData: &a})
+}
+
+// withdrawFault withdraws an alert from the list of alerts. It publishes no record.
+func (o *Operator) withdrawFault(c operators.Context, id, reason string) {
+	o.AlertRegistered.Emit(c, id, &event.AlertRegistered{Alert: id, Withdrawn: &event.AlertRevised{Reason: reason}})
 }
 
 // joinNames lists an alert's names for its text.

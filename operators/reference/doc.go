@@ -8,7 +8,7 @@
 //
 // Products are also indexed by GTIN and by style (style.go, size.go), and staff by post, device and card.
 //
-// A record that is valid in itself is applied even if it conflicts with others. A [MasterDataAlert] then reports it
+// A record that is valid in itself is applied even if it conflicts with others. A [event.MasterDataAlert] then reports it
 // (alert.go, shared.go, survey.go).
 //
 // Start at [Operator]; the checks are in validate.go.

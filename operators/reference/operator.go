@@ -56,8 +56,10 @@ type Operator struct {
 	RateAlert     operators.Out[event.ExchangeRateMissing]  `name:"exchange_rate.missing" topic:"alerts" since:"feature.HomeCurrency"`
 	rateAlerts    operators.Table[RateAlert]                `name:"rate_alerts" rows:"1"`
 
-	Alert    operators.Out[MasterDataAlert] `name:"master_data.alert" topic:"alerts" since:"feature.SharedGTINs"`
-	reported operators.Table[Reported]      `name:"reported" rows:"2"`
+	Alert    operators.Out[event.MasterDataAlert] `name:"master_data.alert" topic:"alerts" since:"feature.SharedGTINs"`
+	reported operators.Table[Reported]            `name:"reported" rows:"2"`
+
+	AlertRegistered operators.Out[event.AlertRegistered] `name:"alert.told" since:"feature.SharedGTINs" shared:"true"` // key decision id
 
 	// Shared GTINs and GLNs; see shared.go.
 	Claim       operators.Out[Claim]         `name:"code.claimed" since:"feature.SharedGTINs"`

@@ -113,21 +113,24 @@ func (o *Operator) listHolders(r operators.Reader, kind, code string, early []Cl
 func (o *Operator) checkCode(c operators.Context, _ string) error {
 	kind, code, _ := strings.Cut(c.Key(), "/")
 	early, _ := o.earlyClaims.Get(c, "")
-	a := MasterDataAlert{Kind: AlertSharedGTIN, Subject: code}
+	a := event.MasterDataAlert{Kind: event.AlertSharedGTIN, Subject: code}
 	if kind == kindGLN {
-		a.Kind = AlertSharedGLN
+		a.Kind = event.AlertSharedGLN
 	}
 	if names := o.listHolders(c, kind, code, early.Claims); len(names) > 1 {
 		a.Names, a.Used = names, names[0]
 		a.Detail, a.Remedy = explainSharedCode(&a)
 	}
 	o.reportFault(c, a)
+	if o.reported.Count(c) > 0 {
+		o.codeCheck.Set(c, "", c.LogTime()+codeRecheck)
+	}
 	return nil
 }
 
 // explainSharedCode returns stored texts, so other words need a feature level once this one is released.
-func explainSharedCode(a *MasterDataAlert) (detail, remedy string) {
-	if a.Kind == AlertSharedGLN {
+func explainSharedCode(a *event.MasterDataAlert) (detail, remedy string) {
+	if a.Kind == event.AlertSharedGLN {
 		const format = "the locations %s have the same GLN %s; all EPCIS events at that GLN count for %s"
 		return fmt.Sprintf(format, joinNames(a.Names), a.Subject, a.Used),
 			"keep the GLN on one location, and resend the other locations with their own GLN or without one"

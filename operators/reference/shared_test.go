@@ -11,7 +11,6 @@ import (
 	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
-	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail/masterdata"
 )
@@ -23,6 +22,8 @@ type catalogue struct {
 	*operatortest.Rig
 	t      *testing.T
 	alerts []string
+
+	lastAlert string // its id
 }
 
 func newCatalogue(t *testing.T, level uint64) *catalogue {
@@ -39,7 +40,7 @@ func (k *catalogue) collectAlerts(effects *operatortest.Effects, err error) {
 		k.t.Fatal(err)
 	}
 	for _, r := range effects.Records {
-		a, isAlert := r.Payload.Value.(*reference.MasterDataAlert)
+		a, isAlert := r.Payload.Value.(*event.MasterDataAlert)
 		if !isAlert {
 			k.t.Fatalf("unexpected record %+v", r.Payload.Value)
 		}
@@ -47,7 +48,7 @@ func (k *catalogue) collectAlerts(effects *operatortest.Effects, err error) {
 		if a.More {
 			text += " of more"
 		}
-		k.alerts = append(k.alerts, strings.TrimSpace(text))
+		k.alerts, k.lastAlert = append(k.alerts, strings.TrimSpace(text)), r.ID
 	}
 }
 

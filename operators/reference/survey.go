@@ -82,12 +82,15 @@ func (o *Operator) checkSurvey(c operators.Context, _ string) error {
 		invalidFormat = "the survey of %s has a missing, zero or positive rssi_dbm for these beacons: %s; " +
 			"the value counts as 0 dBm, which can put visitors in the wrong zone"
 	)
-	o.reportFault(c, MasterDataAlert{Kind: AlertSurveyBeacon, Subject: location, Names: unknown,
+	o.reportFault(c, event.MasterDataAlert{Kind: event.AlertSurveyBeacon, Subject: location, Names: unknown,
 		Detail: fmt.Sprintf(unknownFormat, location, joinNames(unknown)),
 		Remedy: "send a beacon record with that location for each beacon, or resend the survey with corrected ids"})
-	o.reportFault(c, MasterDataAlert{Kind: AlertSurveySignal, Subject: location, Names: invalid,
+	o.reportFault(c, event.MasterDataAlert{Kind: event.AlertSurveySignal, Subject: location, Names: invalid,
 		Detail: fmt.Sprintf(invalidFormat, location, joinNames(invalid)),
 		Remedy: "resend the survey with negative values, and omit a beacon at spots where it was not received"})
+	if o.reported.Count(c) > 0 {
+		o.surveyCheck.Set(c, "", c.LogTime()+surveyRecheck)
+	}
 	return nil
 }
 

@@ -33,9 +33,11 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.RateAlert = operators.Emits[event.ExchangeRateMissing](d, "exchange_rate.missing")
 	o.RateAlert.Sink = &operators.Sink{Topic: "alerts"}
 	o.RateAlert.Since = feature.HomeCurrency
-	o.Alert = operators.Emits[MasterDataAlert](d, "master_data.alert")
+	o.Alert = operators.Emits[event.MasterDataAlert](d, "master_data.alert")
 	o.Alert.Sink = &operators.Sink{Topic: "alerts"}
 	o.Alert.Since = feature.SharedGTINs
+	o.AlertRegistered = operators.Emits[event.AlertRegistered](d, "alert.told")
+	o.AlertRegistered.Since = feature.SharedGTINs
 	o.Claim = operators.Emits[Claim](d, "code.claimed")
 	o.Claim.Since = feature.SharedGTINs
 	o.Described = operators.Emits[event.ProductDescribed](d, "product.described")
@@ -114,6 +116,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 type OperatorShared struct {
 	Gates           operators.Publication[Gate]
 	RateMissing     operators.In[event.ExchangeRateMissing]
+	AlertRegistered operators.Out[event.AlertRegistered]
 	Described       operators.Out[event.ProductDescribed]
 	DeletionChanged operators.Out[DeletionChanged]
 }
@@ -123,42 +126,24 @@ func OperatorSharedOf(o *Operator) OperatorShared {
 	return OperatorShared{
 		o.Gates,
 		o.RateMissing,
+		o.AlertRegistered,
 		o.Described,
 		o.DeletionChanged,
 	}
 }
 
-func (x *MasterDataAlert) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(7).String(x.Kind).String(x.Subject).Strings(e, x.Names).Bool(x.More).String(x.Used).String(x.Detail).String(x.Remedy))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).String(&x.Kind).String(&x.Subject)
-		state.VisitStrings(v, "names", &x.Names)
-		d.Fields(4).Bool(&x.More).String(&x.Used).String(&x.Detail).String(&x.Remedy)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(31 + len(x.Kind) + len(x.Subject) + len(x.Used) + len(x.Detail) + len(x.Remedy)).AddStrings(x.Names)
-	} else {
-		v.String("kind", &x.Kind)
-		v.String("subject", &x.Subject)
-		state.VisitStrings(v, "names", &x.Names)
-		v.Bool("more", &x.More)
-		v.String("used", &x.Used)
-		v.String("detail", &x.Detail)
-		v.String("remedy", &x.Remedy)
-	}
-}
-
 func (x *Reported) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Strings(e, x.Names).String(x.Used))
+		e.End(e.Fields(3).Strings(e, x.Names).String(x.Used).String(x.Alert))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStrings(v, "names", &x.Names)
-		d.Fields(1).String(&x.Used)
+		d.Fields(2).String(&x.Used).String(&x.Alert)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(10 + len(x.Used)).AddStrings(x.Names)
+		b.Add(15 + len(x.Used) + len(x.Alert)).AddStrings(x.Names)
 	} else {
 		state.VisitStrings(v, "names", &x.Names)
 		v.String("used", &x.Used)
+		v.String("alert", &x.Alert)
 	}
 }
 

@@ -77,7 +77,7 @@ func narrowAlerts(c *access.Caller, filters map[string][]string) error {
 	case slices.Contains(filters["about"], action.AboutCustomer):
 		return c.RequireRole("a list of alerts about customers", access.RoleCustomers)
 	case filters["about"] == nil:
-		filters["about"] = []string{action.AboutStock, action.AboutStore}
+		filters["about"] = []string{action.AboutStock, action.AboutStore, action.AboutMasterData}
 	}
 	return nil
 }
@@ -95,7 +95,9 @@ func (a *alertAPI) getAlert(ctx context.Context, in *alertInput) (*route.RawResp
 	return a.Answers.Reveal(ctx, "alert "+in.ID, answer, index, err)
 }
 
-func isAboutCustomer(a *action.Alert) bool { return a.Stock == nil && a.Execution == nil }
+func isAboutCustomer(a *action.Alert) bool {
+	return a.Stock == nil && a.Execution == nil && a.MasterData == nil
+}
 
 // findAlert finds the customer that an alert was about, and queries the alert there. A stock alert is
 // kept under its own id.

@@ -71,3 +71,15 @@ func TestNamesOfBrands(t *testing.T) {
 		t.Errorf("the customers of two brands' account 42 are %q and %q", a, b)
 	}
 }
+
+// An alert about a shared GTIN names the products of several brands.
+func TestBrandSeesNoAlertAboutMasterData(t *testing.T) {
+	m := openMall(t, createKey(t), 1)
+	m.SendEvent("product", "'sku':'coat','brand':'%s','gtin':'9521234000013'", ourBrand)
+	m.SendEvent("product", "'sku':'parka','brand':'%s','gtin':'9521234000013'", m.others[0])
+	m.newClient(retailer).awaitAnswer("alerts", "shared_gtin")
+	id := m.newClient(retailer).read("alerts").findText("id")
+	m.newClient(retailer).read("alerts/"+id, "parka")
+	m.newClient(ourBrand).read("alerts?sku=coat", isBrandDenied)
+	m.newClient(ourBrand).read("alerts/"+id, isBrandDenied)
+}

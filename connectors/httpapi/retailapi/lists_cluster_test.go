@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 
 	"anabranch.dev/connectors/httpapi/retailapi"
@@ -56,6 +57,31 @@ func TestListsOfAShop(t *testing.T) {
 	s.WantList("sales?", "location", "B")
 	s.WantList("transfers?", "document")
 	s.WantProblem("stock?location=B&location=A", http.StatusForbidden, "is limited to B")
+}
+
+func TestSharedGTINIsListedAsAnAlert(t *testing.T) {
+	s := openShop(t, 1, func(*assembly.Config) {})
+	s.SendEvent("product", "'sku':'coat','brand':'Halda','gtin':'9521234000013'")
+	s.SendEvent("product", "'sku':'parka','brand':'Other','gtin':'9521234000013'")
+	awaitAlert := func(query string) (id string) {
+		s.Await(query, func() bool {
+			ids, _ := s.ReadList(query, "id")
+			id = strings.Join(ids, "")
+			return id != ""
+		})
+		return id
+	}
+	id := awaitAlert("alerts?state=open&sku=parka")
+	s.WantList("alerts?", "about kind", "master_data shared_gtin")
+
+	admin := s.Token
+	s.Token = "of-B" // the fault is no location's
+	s.WantList("alerts?", "kind")
+	s.WantProblem("alerts/"+id, http.StatusForbidden, "limited to B")
+
+	s.Token = admin
+	s.SendEvent("product", "'sku':'parka','brand':'Other'")
+	awaitAlert("alerts?about=master_data&state=withdrawn")
 }
 
 func TestListsOfACustomerUntilErased(t *testing.T) {

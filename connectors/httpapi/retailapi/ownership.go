@@ -88,6 +88,9 @@ func listAlertOwners(a *action.Alert) []string {
 	if a.Execution != nil {
 		return []string{a.Execution.Location}
 	}
+	if a.MasterData != nil {
+		return []string{a.MasterData.Location()}
+	}
 	owners := []string{a.Offer.To.Location}
 	for _, l := range a.Levels {
 		owners = append(owners, l.To.Location)

@@ -5,7 +5,6 @@ import (
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
-	"anabranch.dev/operators/reference"
 )
 
 var referenceEntries = []accessEntry{
@@ -15,7 +14,7 @@ var referenceEntries = []accessEntry{
 	entryFor(func(e *event.Price) eventAccess { return eventAccess{brand: adoptSKU(&e.SKU)} }),
 	fixedEntry(eventAccess{}, &event.Location{}, &event.District{}, &event.Neighbours{}, &event.DeliveryService{},
 		&event.ExchangeRate{}),
-	fixedEntry(recordAccess{}, &event.ExchangeRateMissing{}, &reference.MasterDataAlert{}),
+	fixedEntry(recordAccess{}, &event.ExchangeRateMissing{}, &event.MasterDataAlert{}),
 	fixedEntry(answerAccess{}, &event.Location{}, &event.Product{}),
 }
 

@@ -116,6 +116,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	s.connectRetention(b, master)
 	s.connectActions(b, orders)
 	s.connectScores(b, orders)
+	topology.Connect(b, master.Reference.AlertRegistered, s.alert.Registered, aside)
 	masterdata.ConnectOff(b, s.interactions.Off)
 
 	f.Visit = activity.VisitsSharedOf(s.visit)

@@ -159,3 +159,16 @@ test("a count shows its read rate, its unconfirmed units and the zones that it s
   await clickLink(page, "Sensors");
   await expect(findCard(page, "Learned from this location’s data")).toContainText(/Read rate\s*9\d/);
 });
+
+test("a shared GTIN is an alert until it is corrected", async ({ page, rig }) => {
+  const url = await rig.startDev(["--no-sample"]);
+  await sendEvents(url, [...describeStore(1, 3), { type: "product", sku: "parka", gtin: nameGtin(0) }]);
+  await page.goto(`${url}/#/alerts`);
+  await expect(findRow(page, "Shared GTIN")).toContainText("Products coat-0, parka share GTIN");
+  await clickLink(page, "Shared GTIN");
+  await expect(findCard(page, "How to correct it")).toContainText("parka");
+  await checkView(page);
+  await sendEvents(url, [{ type: "product", sku: "parka", gtin: nameGtin(1) }]);
+  await expect(page.getByText("The master data has been corrected")).toBeVisible();
+  await checkView(page);
+});

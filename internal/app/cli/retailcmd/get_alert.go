@@ -30,6 +30,10 @@ func renderAlert(a *action.Alert, w *ui.Page) {
 			e.Location, formatLocalTime(a.Time), roundDecimal(e.Score), e.Bar, e.Weakest)
 		return
 	}
+	if a.MasterData != nil {
+		renderMasterDataAlert(a, w)
+		return
+	}
 	o := &a.Offer
 	w.Printf("%s for customer %s: %s\nnotified %s at %s, valid until %s\nbecause of %s (%s), "+
 		"rule %s of policy %s version %d\n\n",
@@ -48,6 +52,16 @@ func renderAlert(a *action.Alert, w *ui.Page) {
 		t.AddRow(formatAddressee(l.To), formatLocalTime(l.Time), l.ID)
 	}
 	w.PrintFilledTables(t)
+}
+
+func renderMasterDataAlert(a *action.Alert, w *ui.Page) {
+	m := a.MasterData
+	w.Printf("%s, sent %s\n%s\n", m.Kind, formatLocalTime(a.Time), m.Detail)
+	if a.WithdrawalReason != "" {
+		w.Printf("withdrawn: %s\n", describeWithdrawal(a.WithdrawalReason))
+	} else {
+		w.Printf("remedy: %s\n", m.Remedy)
+	}
 }
 
 func renderStockAlert(a *action.Alert, w *ui.Page) {

@@ -80,6 +80,7 @@ func TestGetAlertShowsExitEvidence(t *testing.T) {
 }
 
 func TestGetAlertShowsThatAnOutageIsOver(t *testing.T) {
+	noon := state.TimeOf(time.Date(2026, 6, 1, 12, 0, 0, 0, time.Local))
 	doc := marshalAnswer(t, &action.Alert{ID: "d-1", State: action.StateWithdrawn, Time: noon,
 		WithdrawalReason: event.WithdrawnTillsOnline,
 		Stock:            &event.StockAlert{Kind: event.AlertTillsOffline, Location: "S1", Found: 6}})
@@ -88,4 +89,14 @@ func TestGetAlertShowsThatAnOutageIsOver(t *testing.T) {
 		theft alerts were put on hold after 6 departures without a sale
 		withdrawn: sales are arriving again, so theft alerts resume`,
 		"get", "alert", "d-1", "--addr", clitest.ServeAnswer(t, http.StatusOK, doc, nil))
+}
+
+func TestGetAlertShowsMasterData(t *testing.T) {
+	noon := state.TimeOf(time.Date(2026, 6, 1, 12, 0, 0, 0, time.Local))
+	fault := &event.MasterDataAlert{Kind: event.AlertSharedGTIN, Detail: "a and b share a GTIN", Remedy: "resend one"}
+	doc := marshalAnswer(t, &action.Alert{ID: "d-1", State: action.StateOpen, Time: noon, MasterData: fault})
+	checkOutput(t, `alert d-1 open
+		shared_gtin, sent 2026-06-01 12:00:00
+		a and b share a GTIN
+		remedy: resend one`, "get", "alert", "d-1", "--addr", clitest.ServeAnswer(t, http.StatusOK, doc, nil))
 }

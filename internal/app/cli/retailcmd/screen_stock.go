@@ -11,7 +11,6 @@ import (
 
 	"anabranch.dev/internal/app/cli/ui"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/worklist"
 	"anabranch.dev/state"
 )
@@ -39,7 +38,7 @@ var stockLines = map[string]lineFormat{
 	"delivery.confirmed": describeAs(func(r *event.DeliveryConfirmed) (string, string) {
 		return "confirmed", fmt.Sprintf("%s: %s passed %s", r.Document, ui.Plural(r.Units, "unit"), cmp.Or(r.Zone, "the dock"))
 	}),
-	"master_data.alert": describeAs(func(r *reference.MasterDataAlert) (string, string) {
+	"master_data.alert": describeAs(func(r *event.MasterDataAlert) (string, string) {
 		return "master data", r.Detail + "; " + r.Remedy
 	}),
 	"transfer.suggested": describeAs(func(r *event.TransferSuggested) (string, string) {
@@ -73,6 +72,8 @@ func describeWithdrawal(reason string) string {
 		return "the departures were not unpaid after all"
 	case event.WithdrawnReplaced:
 		return "a newer alert replaces it"
+	case event.WithdrawnCorrected:
+		return "the master data has been corrected"
 	}
 	return reason
 }

@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -56,7 +55,7 @@ func TestScreenWordsStockRecords(t *testing.T) {
 		"transfer.suggested": {"suggested send 5 × mug to S2: 2 free, 1.50 sold a day": &event.TransferSuggested{SKU: "mug", To: "S2", Quantity: 5, Outlook: outlook}},
 		"price.suggested": {"suggested mark mug up from 1.00 to 2.00 CNY: 2 free, 1.50 sold a day": &event.PriceSuggested{
 			SKU: "mug", Kind: event.PriceUp, Price: state.One, Suggested: 2 * state.One, Currency: "CNY", Outlook: outlook}},
-		"master_data.alert": {"master data a and b share a GTIN; resend one": &reference.MasterDataAlert{
+		"master_data.alert": {"master data a and b share a GTIN; resend one": &event.MasterDataAlert{
 			Names: []string{"a", "b"}, Detail: "a and b share a GTIN", Remedy: "resend one"}},
 		"assortment.suggested": {`suggested add "teapot": 0 here; nearby 0 ordered online, 0 asked for, 7 searched for`: &event.AssortmentSuggested{
 			Kind: event.AssortmentAdd, Query: "teapot", Searched: 7}},

@@ -16,6 +16,7 @@
   import Time from "$ui/Time.svelte";
   import Acknowledge from "./Acknowledge.svelte";
   import ExitEvidence from "./ExitEvidence.svelte";
+  import MasterDataFault from "./MasterDataFault.svelte";
 
   let { id }: { id: string } = $props();
   const answer = new Poll(
@@ -38,6 +39,7 @@
       pos_online: t("Sales are arriving from the POS again"),
       explained: t("The departures were not unpaid after all"),
       replaced: t("A newer alert replaces this one"),
+      corrected: t("The master data has been corrected"),
     };
     return texts[reason] ?? nameCode(reason);
   }
@@ -66,6 +68,7 @@
           {#if alert.outcome}<Fact label={t("Outcome")}>{nameCode(alert.outcome)}</Fact>{/if}
         </Facts>
       </Card>
+      {#if alert.master_data && !alert.withdrawal_reason}<MasterDataFault fault={alert.master_data} />{/if}
       {#if alert.stock?.places.length}<Card title={t("Locations with stock at the time")}>
           <ul class="divided">
             {#each alert.stock.places as place, index (index)}<li class="inline spread">

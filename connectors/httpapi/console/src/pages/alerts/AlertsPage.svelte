@@ -35,7 +35,7 @@
     <PlaceFilter /><Filter name="staff" label={t("Employee")} /><Filter name="sku" label={t("Item")} /><Filter
       name="about"
       label={t("About")}
-      codes={["stock", "store", ...(session.hasRole("customers") ? ["customer"] : [])]}
+      codes={["stock", "store", "master_data", ...(session.hasRole("customers") ? ["customer"] : [])]}
     />
     <PeriodFilter />
     {#if route.query.customer}<a class="button" href={route.linkWith({ customer: "" })}>
