@@ -68,6 +68,11 @@ test("a location shows what its exit has learned, and an alert its evidence", as
   await page.goto(`${url}/#/alerts/${(await findThefts())[0].id}`);
   await expect(findCard(page, "Evidence")).toContainText(/Peak signal\s*-44\sdBm/);
   await checkView(page);
+
+  await page.goto(`${url}/#/places/${location}?view=shelves`);
+  await expect(findRow(page, "coat-0")).toContainText("1 left through an exit unpaid");
+  await expect(findRow(page, "coat-0")).not.toContainText("missing");
+  await checkView(page);
 });
 
 test("an offline POS is reported, and the alerts that it has delayed say so", async ({ page, rig }) => {
@@ -105,6 +110,12 @@ test("an offline POS is reported, and the alerts that it has delayed say so", as
   await page.goto(`${url}/#/store`);
   await clickButton(findCard(page, "Choose your store"), location);
   await expect(findCard(page, "Alerts")).toContainText("coat-0 passed the exit unsold earlier, at 2 Mar 2026");
+  await expect(findCard(page, "Alerts")).not.toContainText("on hold");
+  await checkView(page);
+  await page.goto(`${url}/#/alerts?state=withdrawn`);
+  await clickLink(page, "POS offline");
+  await expect(page.getByText("Sales are arriving from the POS again")).toBeVisible();
+  await expect(page.getByText("so theft alerts resume")).toBeVisible();
   await checkView(page);
 });
 
@@ -147,4 +158,17 @@ test("a count shows its read rate, its unconfirmed units and the zones that it s
   await checkView(page);
   await clickLink(page, "Sensors");
   await expect(findCard(page, "Learned from this location’s data")).toContainText(/Read rate\s*9\d/);
+});
+
+test("a shared GTIN is an alert until it is corrected", async ({ page, rig }) => {
+  const url = await rig.startDev(["--no-sample"]);
+  await sendEvents(url, [...describeStore(1, 3), { type: "product", sku: "parka", gtin: nameGtin(0) }]);
+  await page.goto(`${url}/#/alerts`);
+  await expect(findRow(page, "Shared GTIN")).toContainText("Products coat-0, parka share GTIN");
+  await clickLink(page, "Shared GTIN");
+  await expect(findCard(page, "How to correct it")).toContainText("parka");
+  await checkView(page);
+  await sendEvents(url, [{ type: "product", sku: "parka", gtin: nameGtin(1) }]);
+  await expect(page.getByText("The master data has been corrected")).toBeVisible();
+  await checkView(page);
 });

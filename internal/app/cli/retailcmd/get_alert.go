@@ -30,6 +30,10 @@ func renderAlert(a *action.Alert, w *ui.Page) {
 			e.Location, formatLocalTime(a.Time), roundDecimal(e.Score), e.Bar, e.Weakest)
 		return
 	}
+	if a.MasterData != nil {
+		renderMasterDataAlert(a, w)
+		return
+	}
 	o := &a.Offer
 	w.Printf("%s for customer %s: %s\nnotified %s at %s, valid until %s\nbecause of %s (%s), "+
 		"rule %s of policy %s version %d\n\n",
@@ -50,11 +54,23 @@ func renderAlert(a *action.Alert, w *ui.Page) {
 	w.PrintFilledTables(t)
 }
 
+func renderMasterDataAlert(a *action.Alert, w *ui.Page) {
+	m := a.MasterData
+	w.Printf("%s, sent %s\n%s\n", m.Kind, formatLocalTime(a.Time), m.Detail)
+	if a.WithdrawalReason != "" {
+		w.Printf("withdrawn: %s\n", describeWithdrawal(a.WithdrawalReason))
+	} else {
+		w.Printf("remedy: %s\n", m.Remedy)
+	}
+}
+
 func renderStockAlert(a *action.Alert, w *ui.Page) {
 	s := a.Stock
 	w.Printf("%s at %s, sent %s\n", s.Kind, joinNonEmpty(s.Location, "/", s.Pool), formatLocalTime(a.Time))
 	if e := orEmpty(s.Gate).Evidence; e != nil {
 		w.Printf("%s at %s\n%s\n", describeDeparture(s), formatLocalTime(e.Time), explainExit(s.Gate))
+	} else if s.Kind == event.AlertTillsOffline && a.State == action.StateWithdrawn {
+		w.Printf("theft alerts were put on hold after %s without a sale\n", ui.Plural(s.Found, "departure"))
 	} else {
 		_, text := describeStockAlert(s)
 		w.Printf("%s\n", text)

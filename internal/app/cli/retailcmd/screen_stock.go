@@ -11,7 +11,6 @@ import (
 
 	"anabranch.dev/internal/app/cli/ui"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/worklist"
 	"anabranch.dev/state"
 )
@@ -27,6 +26,9 @@ var stockLines = map[string]lineFormat{
 	}),
 	"alert.withdrawn": describeAs(func(r *event.AlertRevised) (string, string) {
 		text := "the alert about " + cmp.Or(formatTags(r.Tags), r.Document, "goods without a document")
+		if r.Kind == event.AlertTillsOffline {
+			text = "the alert about the offline POS"
+		}
 		text = joinNonEmpty(text, ": ", describeWithdrawal(r.Reason))
 		if r.Remaining > 0 {
 			text += fmt.Sprintf("; %d still unsold", r.Remaining)
@@ -36,7 +38,7 @@ var stockLines = map[string]lineFormat{
 	"delivery.confirmed": describeAs(func(r *event.DeliveryConfirmed) (string, string) {
 		return "confirmed", fmt.Sprintf("%s: %s passed %s", r.Document, ui.Plural(r.Units, "unit"), cmp.Or(r.Zone, "the dock"))
 	}),
-	"master_data.alert": describeAs(func(r *reference.MasterDataAlert) (string, string) {
+	"master_data.alert": describeAs(func(r *event.MasterDataAlert) (string, string) {
 		return "master data", r.Detail + "; " + r.Remedy
 	}),
 	"transfer.suggested": describeAs(func(r *event.TransferSuggested) (string, string) {
@@ -64,6 +66,14 @@ func describeWithdrawal(reason string) string {
 		return "sold, shipped or transferred"
 	case event.WithdrawnSeenAgain:
 		return "seen in the store again"
+	case event.WithdrawnTillsOnline:
+		return "sales are arriving again, so theft alerts resume"
+	case event.WithdrawnExplained:
+		return "the departures were not unpaid after all"
+	case event.WithdrawnReplaced:
+		return "a newer alert replaces it"
+	case event.WithdrawnCorrected:
+		return "the master data has been corrected"
 	}
 	return reason
 }

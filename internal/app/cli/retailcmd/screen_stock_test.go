@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -44,6 +43,8 @@ func TestScreenWordsStockRecords(t *testing.T) {
 		},
 		"alert.extended": {"unsold also 1 × mug, 4 in all": &event.AlertRevised{Tags: tags[:1], Remaining: 4}},
 		"alert.withdrawn": {
+			"withdrawn the alert about the offline POS: sales are arriving again, so theft alerts resume": &event.AlertRevised{
+				Kind: event.AlertTillsOffline, Reason: event.WithdrawnTillsOnline},
 			"withdrawn the alert about 1 × mug; 3 still unsold": &event.AlertRevised{Tags: tags[:1], Remaining: 3},
 			"withdrawn the alert about 1 × mug: seen in the store again": &event.AlertRevised{
 				Tags: tags[:1], Reason: event.WithdrawnSeenAgain},
@@ -54,7 +55,7 @@ func TestScreenWordsStockRecords(t *testing.T) {
 		"transfer.suggested": {"suggested send 5 × mug to S2: 2 free, 1.50 sold a day": &event.TransferSuggested{SKU: "mug", To: "S2", Quantity: 5, Outlook: outlook}},
 		"price.suggested": {"suggested mark mug up from 1.00 to 2.00 CNY: 2 free, 1.50 sold a day": &event.PriceSuggested{
 			SKU: "mug", Kind: event.PriceUp, Price: state.One, Suggested: 2 * state.One, Currency: "CNY", Outlook: outlook}},
-		"master_data.alert": {"master data a and b share a GTIN; resend one": &reference.MasterDataAlert{
+		"master_data.alert": {"master data a and b share a GTIN; resend one": &event.MasterDataAlert{
 			Names: []string{"a", "b"}, Detail: "a and b share a GTIN", Remedy: "resend one"}},
 		"assortment.suggested": {`suggested add "teapot": 0 here; nearby 0 ordered online, 0 asked for, 7 searched for`: &event.AssortmentSuggested{
 			Kind: event.AssortmentAdd, Query: "teapot", Searched: 7}},
