@@ -3,6 +3,7 @@ package consequence
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 
 	"anabranch.dev/operators"
@@ -68,7 +69,45 @@ func (t *trial) shiftSession(e *event.ItemCounted, more int64) *event.ItemCounte
 	t.uses[tagsShifted]++
 	shifted := *e
 	shifted.Zones = shiftTags(e.Zones, more)
+	shifted.Hashes = fitHashes(e.Hashes, shifted.Zones)
 	return &shifted
+}
+
+// fitHashes gives each pool as many tag hashes as its zones have tags, so that the misses of several counts add up. Each
+// count adds the same imaginary tags, or drops the same real ones.
+func fitHashes(pools []event.PoolHashes, zones []event.ZoneTags) (fitted []event.PoolHashes) {
+	tags := map[string]int{}
+	for _, z := range zones {
+		if tags[z.Pool] == 0 {
+			fitted = append(fitted, event.PoolHashes{Pool: z.Pool})
+		}
+		tags[z.Pool] += int(z.Tags)
+	}
+	for i := range fitted {
+		pool := &fitted[i]
+		hashes, wanted := listHashes(pools, pool.Pool), min(tags[pool.Pool], event.MaxHashedTags)
+		for serial := 0; len(hashes) < wanted; serial++ {
+			hashes = append(hashes, event.HashTag(fmt.Sprint("trial ", serial)))
+		}
+		for _, hash := range hashes[:wanted] {
+			pool.Hashes = event.AppendTagHash(pool.Hashes, hash)
+		}
+	}
+	return fitted
+}
+
+// listHashes returns a pool's hashes, sorted.
+func listHashes(pools []event.PoolHashes, pool string) (hashes []uint32) {
+	for _, p := range pools {
+		if p.Pool != pool {
+			continue
+		}
+		for i := range event.CountTagHashes(p.Hashes) {
+			hashes = append(hashes, event.TagHashAt(p.Hashes, i))
+		}
+	}
+	slices.Sort(hashes)
+	return hashes
 }
 
 // shiftPresence is shiftSession for the antennas of shelves. Those of fitting rooms say nothing about stock.

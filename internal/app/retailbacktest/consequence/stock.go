@@ -57,7 +57,9 @@ func (r *run) measureStock(c operators.Context, e state.Visitable) (units int64,
 			return min(e.Quantity, accounts.Returned), e.Location
 		}
 	case *event.ItemCounted:
-		return r.sumBooks(c, e.Scope.Location, cmp.Or(e.Last, e.Scope.Ended)), e.Scope.Location
+		if e.MissRate == 0 { // otherwise the session asks again, with the tags that were shifted the first time
+			return r.sumBooks(c, e.Scope.Location, cmp.Or(e.Last, e.Scope.Ended)), e.Scope.Location
+		}
 	case *event.ItemSeen:
 		return r.sumBooks(c, e.Location, c.LogTime()), e.Location
 	}
