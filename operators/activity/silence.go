@@ -28,7 +28,7 @@ const (
 	//
 	// Limit (customers): How long a visit waits for a phone's next batch of pings. The wait is shorter if the phone's
 	// earlier batches came sooner.
-	// Beyond (forgets late_beacon_pings): The visit ends early. Its further pings start no second visit.
+	// Beyond (forgets late_beacon_pings): The visit ends early. If it was counted, its further pings start no second one.
 	maxUploadDelay = 10 * state.Minute
 	uploadSlack    = 10 * state.Second // uploads are not exactly regular
 	// maxNewestAge is how old the newest ping of a batch may be, without a sign that the phone's clock is slow.

@@ -164,7 +164,7 @@ func (o *Operator) undoSales(c operators.Context, ret *Movement) {
 	}
 	isWeighed := c.Level() >= feature.ExitEvidence
 	for _, m := range sales {
-		if isWeighed && len(others) > 0 && ret.Time-m.Time-m.Offset > quickReturn {
+		if isWeighed && len(others) > 0 && ret.Time-m.Time-max(0, m.Offset) > quickReturn {
 			continue // its buyer is more likely to linger
 		}
 		if n := min(units, m.freeUnits()); n > 0 && m.Time <= ret.Time {

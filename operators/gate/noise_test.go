@@ -628,7 +628,7 @@ func TestTillsThatAreAlwaysVeryLate(t *testing.T) {
 
 // Each buyer could take the sale of the one before, and the day's first would always raise an alert.
 func TestFastClockAndLateSalesOfOneSKU(t *testing.T) {
-	k := tills{delay: func(int) state.Time { return 4 * minute }, offset: 4 * minute}
+	k := tills{delay: func(int) state.Time { return 2 * minute }, offset: 2 * minute}
 	s := openNoisyShop(t)
 	for d := range state.Time(4) {
 		s.sendArrivals(k.serveCustomers(d*day+hour, 20)...)
@@ -636,7 +636,7 @@ func TestFastClockAndLateSalesOfOneSKU(t *testing.T) {
 	before := s.alerts
 	s.sendArrivals(k.serveCustomers(4*day+hour, 20)...)
 	s.waitUntil(5 * day)
-	if offset := s.lookUpSensors().ClockOffset; s.alerts != before || offset < 3*minute {
+	if offset := s.lookUpSensors().ClockOffset; s.alerts != before || offset < minute {
 		t.Errorf("%d alerts on the fifth day, and an offset of %d s; want none", s.alerts-before, offset/second)
 	}
 }
@@ -705,5 +705,18 @@ func TestShelfSaysThatAUnitLeftUnpaid(t *testing.T) {
 	}
 	if d := answer.(*shelf.ShelfAnswer).Page.Differences; len(d) != 1 || d[0].Units != 1 || d[0].Unpaid != 1 {
 		t.Errorf("differences = %+v; want one unit that is unpaid", d)
+	}
+}
+
+func TestTheftsJustBeforeSalesShowNoFastClock(t *testing.T) {
+	s := openNoisyShop(t)
+	arrivals := promptTills.serveCustomers(hour, 40)
+	for i := range state.Time(3) {
+		arrivals = append(arrivals, onTime(carryOut(2*hour+i*30*minute-2*minute, fmt.Sprint("A", int64(i+1)))))
+	}
+	s.sendArrivals(arrivals...)
+	s.waitUntil(day)
+	if s.expectStanding("after three thefts", "A1 A2 A3"); s.lookUpSensors().ClockOffset != 0 {
+		t.Errorf("sensors = %+v; want no clock offset", s.lookUpSensors())
 	}
 }

@@ -154,7 +154,7 @@ func (o *Operator) findAlertTime(c operators.Context, in *Incident) state.Time {
 		return min(recheck, in.Arrived+maxOutageWait)
 	case t.countOverdue(now) >= suspectRun:
 		return min(recheck, latest)
-	case in.Arrived < t.Outage.Ended && (in.WasOffline || t.Delay.exceedsWait()):
+	case in.Arrived < t.Outage.Ended && (in.WasOffline || t.Delay.exceedsWait() || t.Delay.findWait() > maxWait):
 		return t.Outage.CaughtUp
 	case in.Arrived < t.Outage.Ended:
 		return min(t.Outage.CaughtUp, in.Arrived+maxWait)

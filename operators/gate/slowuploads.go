@@ -15,7 +15,7 @@ const (
 	// habitUploads make slow uploads a habit. It ends after habitSales faster sales, and not before habitPause.
 	habitUploads, habitSales, habitPause = 4, 64, 3 * state.Hour
 	// slowestUpload separates a slow upload from an outage.
-	slowestUpload = 2 * state.Hour
+	slowestUpload = 4 * state.Hour
 	slowMargin    = 2 * state.Minute
 )
 

@@ -193,9 +193,11 @@ func (o *Operator) learnFromSale(c operators.Context, v *Verdict, stamp, arrived
 }
 
 // learnFromEarlyTag takes a tag that has left just before a sale's stamp, but may not have the sale yet. If the SKU sells
-// often, the next buyer takes that sale, and no match would ever show that the clock is fast.
+// often, the next buyer takes that sale, and no match would ever show that the clock is fast. Where buyers leave soon
+// after their sales, such a tag is a thief's instead.
 func (o *Operator) learnFromEarlyTag(c operators.Context, v *Verdict, m *Movement) {
-	if m.Arrived != 0 && !v.IsTimed {
+	t := o.readTills(c)
+	if m.Arrived != 0 && !v.IsTimed && (t.Delay.Sales == 0 || t.Clock.Third > mostWalk) {
 		o.learnFromSale(c, v, m.Time+m.Offset, m.Arrived)
 		o.passages.Set(c, v.Passage.rowKey(), *v)
 	}
