@@ -106,23 +106,23 @@ func every(step, from, to, dbm int) (pings []pingAt) {
 	return pings
 }
 
-// uploaded holds pings back until the next multiple of a period.
-func uploaded(period int, pings []pingAt) []pingAt {
+// batchPings holds pings back until the next multiple of a period.
+func batchPings(period int, pings []pingAt) []pingAt {
 	for i := range pings {
 		pings[i].comes = (pings[i].at/period + 1) * period
 	}
 	return pings
 }
 
-// delayed is for a phone whose clock is slow, or a gateway that forwards late. Negative seconds are a fast clock.
-func delayed(seconds int, pings []pingAt) []pingAt {
+// delayPings is for a phone whose clock is slow, or a gateway that forwards late. Negative seconds are a fast clock.
+func delayPings(seconds int, pings []pingAt) []pingAt {
 	for i := range pings {
 		pings[i].comes += seconds
 	}
 	return pings
 }
 
-func reversed(pings []pingAt) []pingAt {
+func reversePings(pings []pingAt) []pingAt {
 	slices.Reverse(pings)
 	return pings
 }
@@ -145,9 +145,9 @@ func TestSilenceAndUnknownStrengths(t *testing.T) {
 		pings []pingAt
 		want  string // kind, event times and log time of each fact, other than of the zone of the shoes
 	}{
-		{"10 s in 30, sent at once", uploaded(130, inScans(every(1, 0, 129, -58))),
+		{"10 s in 30, sent at once", batchPings(130, inScans(every(1, 0, 129, -58))),
 			"[visit.started 0 at 130 visit.ended 0-129 at 399]"},
-		{"a batch that begins with the newest", reversed(uploaded(130, inScans(every(1, 0, 129, -58)))),
+		{"a batch that begins with the newest", reversePings(batchPings(130, inScans(every(1, 0, 129, -58)))),
 			"[visit.started 127 at 130 visit.ended 0-129 at 399]"},
 		{"a phone without pauses ends sooner", every(1, 0, 200, -60),
 			"[visit.started 0 at 2 visit.ended 0-200 at 395]"},
@@ -157,16 +157,16 @@ func TestSilenceAndUnknownStrengths(t *testing.T) {
 			"[visit.started 0 at 2 visit.ended 0-200 at 420 visit.started 383 at 420 visit.ended 383-390 at 733]"},
 		{"one ping a minute, three of them lost", join(every(60, 0, 180, -68), every(60, 420, 480, -68)),
 			"[visit.started 0 at 120 visit.ended 0-480 at 753]"},
-		{"uploads every five minutes", uploaded(300, every(1, 0, 899, -60)),
+		{"uploads every five minutes", batchPings(300, every(1, 0, 899, -60)),
 			"[visit.started 0 at 300 visit.ended 0-899 at 1210]"},
 		{"a scan of 10 s every five minutes",
 			join(every(1, 0, 9, -58), every(1, 310, 319, -58), every(1, 620, 629, -58)),
 			"[visit.started 0 at 2 visit.ended 0-629 at 972]"},
 		{"such scans, a minute late",
-			delayed(60, join(every(1, 0, 9, -58), every(1, 310, 319, -58), every(1, 620, 629, -58))),
+			delayPings(60, join(every(1, 0, 9, -58), every(1, 310, 319, -58), every(1, 620, 629, -58))),
 			"[visit.started 0 at 62 visit.ended 0-629 at 1029]"},
 		{"such scans, uploaded every two minutes",
-			uploaded(120, join(every(1, 0, 9, -58), every(1, 310, 319, -58), every(1, 620, 629, -58))),
+			batchPings(120, join(every(1, 0, 9, -58), every(1, 310, 319, -58), every(1, 620, 629, -58))),
 			"[visit.started 0 at 120 visit.ended 0-629 at 1089]"},
 		{"passing twice", join(every(1, 0, 1, -68), every(1, 60, 61, -68)), "[]"},
 		{"two clear pings", every(60, 0, 60, -45),
@@ -177,29 +177,29 @@ func TestSilenceAndUnknownStrengths(t *testing.T) {
 		{"a long stay in a far corner", join(every(1, 0, 4, -68), every(1, 5, 1200, -73)),
 			"[visit.started 0 at 2 visit.ended 0-1200 at 1395]"},
 		{"a visit in the batch after a pass",
-			join(every(1, 0, 4, -68), uploaded(300, every(1, 5, 245, -55))),
+			join(every(1, 0, 4, -68), batchPings(300, every(1, 5, 245, -55))),
 			"[visit.started 0 at 2 visit.withdrawn 0-0 at 277 visit.started 5 at 300 visit.ended 5-245 at 551]"},
 		{"a visit and the pass before it, sent again", join(every(1, 0, 0, -90), every(1, 1, 5, -68),
-			uploaded(301, every(1, 60, 300, -55)),
-			uploaded(2000, join(every(1, 0, 0, -90), every(1, 1, 5, -68), every(1, 60, 300, -55)))),
+			batchPings(301, every(1, 60, 300, -55)),
+			batchPings(2000, join(every(1, 0, 0, -90), every(1, 1, 5, -68), every(1, 60, 300, -55)))),
 			"[visit.started 60 at 301 visit.ended 60-300 at 570 " +
 				"visit.started 1 at 2000 visit.withdrawn 1-1 at 2030]"},
 		{"the rest of a visit that has ended",
-			join(every(1, 0, 14, -55), uploaded(300, every(60, 15, 255, -55))),
+			join(every(1, 0, 14, -55), batchPings(300, every(60, 15, 255, -55))),
 			"[visit.started 0 at 2 visit.ended 0-14 at 287]"},
-		{"uploads every five minutes, the first soon after the arrival", uploaded(300, every(5, 280, 1200, -60)),
+		{"uploads every five minutes, the first soon after the arrival", batchPings(300, every(5, 280, 1200, -60)),
 			"[visit.started 280 at 300 visit.ended 280-295 at 568]"},
 		{"a new visit after the rest of one that has ended",
-			join(uploaded(300, every(5, 280, 590, -60)), every(1, 900, 910, -60)),
+			join(batchPings(300, every(5, 280, 590, -60)), every(1, 900, 910, -60)),
 			"[visit.started 280 at 300 visit.ended 280-295 at 568 " +
 				"visit.started 900 at 902 visit.ended 900-910 at 1253]"},
-		{"five minutes late, with a pause", delayed(300, join(every(1, 0, 200, -60), every(1, 320, 400, -60))),
+		{"five minutes late, with a pause", delayPings(300, join(every(1, 0, 200, -60), every(1, 320, 400, -60))),
 			"[visit.started 0 at 302 visit.ended 0-400 at 910]"},
-		{"an hour late, one ping a minute", delayed(3600, every(60, 0, 240, -60)),
+		{"an hour late, one ping a minute", delayPings(3600, every(60, 0, 240, -60)),
 			"[visit.started 0 at 3660 visit.ended 0-240 at 4050]"},
-		{"two minutes early", delayed(-120, every(1, 120, 320, -60)),
+		{"two minutes early", delayPings(-120, every(1, 120, 320, -60)),
 			"[visit.started 120 at 2 visit.ended 120-320 at 395]"},
-		{"a replay", uploaded(3600, every(1, 0, 200, -60)),
+		{"a replay", batchPings(3600, every(1, 0, 200, -60)),
 			"[visit.started 0 at 3600 visit.ended 0-200 at 3630]"},
 		{"passing three times, far away between", join(every(60, 0, 120, -58), every(60, 30, 90, -88)), "[]"},
 		{"barely strong enough", every(1, 0, 7, -68), "[visit.started 0 at 2 visit.withdrawn 0-0 at 280]"},

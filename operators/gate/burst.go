@@ -209,7 +209,8 @@ func (o *Checkout) retractPassage(c operators.Context, s *Stay) {
 	if p.Role != event.RoleExit || p.IsFound {
 		return
 	}
-	if p.IsFound = true; !p.Cleared {
+	p.IsFound = true
+	if !p.Cleared {
 		o.Judged.Emit(c, s.Location, new(*p))
 	}
 }

@@ -102,7 +102,8 @@ func (o *Operator) setSuspect(c operators.Context, v *Verdict, unsold bool) {
 			o.noteExplained(c, in.Arrived)
 		}
 	}
-	if in.Pending = known; in != before {
+	in.Pending = known
+	if in != before {
 		o.incidents.Set(c, incident, in)
 	}
 	if known && !before.Pending {

@@ -50,7 +50,8 @@ func (t *AlertTally) forgetOldTags() {
 	for _, l := range late {
 		total += l.Tags
 	}
-	if t.Late = late; total < alertMemory {
+	t.Late = late
+	if total < alertMemory {
 		return
 	}
 	t.Alerted, t.Withdrawn = t.Alerted/2, t.Withdrawn/2

@@ -127,7 +127,8 @@ func (o *Operator) noteSale(c operators.Context, at state.Time) {
 	for len(run.Latest) > 0 && run.Latest[0].Time <= walkedOut {
 		run.Latest = run.Latest[1:]
 	}
-	if run.Unpaid = int64(len(run.Latest)); run.Unpaid > 0 {
+	run.Unpaid = int64(len(run.Latest))
+	if run.Unpaid > 0 {
 		run.Since = run.Latest[0].Time
 	}
 	if run.Alert != "" && !t.areOffline(now) {

@@ -90,7 +90,8 @@ func (v *comparison) addCount(p *balanceCount, e *event.ItemCounted) {
 	if len(earlier) > 0 && earlier[0].Session == count.Session { // as when the product of a GTIN has arrived since
 		earlier, tags = earlier[1:], tags.dropNewest()
 	}
-	if p.isFull = e.Scope.CoversPool(p.Pool); !p.isFull {
+	p.isFull = e.Scope.CoversPool(p.Pool)
+	if !p.isFull {
 		count.Zones = event.HashContent(nil, slices.Sorted(slices.Values(e.Scope.Zones))...)
 	}
 	p.counts = slices.Concat(pastCounts{count}, earlier[:min(len(earlier), maxPastCounts-1)])
@@ -162,7 +163,8 @@ func (p *balanceCount) listReads(e *event.ItemCounted, zones []event.ZoneTags) (
 func spreadMisses(e *event.ItemCounted, zones []event.ZoneTags, pool string, units int64) (missed []event.ZoneTags) {
 	for _, z := range zones {
 		read, _ := findZone(e.Zones, z)
-		if z.Tags = min(z.Tags-read, units); z.Tags > 0 && z.Pool == pool && z.Zone != "" && e.Scope.CoversZone(z.Zone) {
+		z.Tags = min(z.Tags-read, units)
+		if z.Tags > 0 && z.Pool == pool && z.Zone != "" && e.Scope.CoversZone(z.Zone) {
 			missed, units = append(missed, z), units-z.Tags
 		}
 	}

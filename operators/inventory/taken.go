@@ -91,7 +91,8 @@ func (v *comparison) findBalanceOf(tag *TakenTag) (found *Balance) {
 			continue
 		}
 		tags, _ := v.tx.o.countedTags.Get(v.tx.c, operators.RowKey(v.location, b.Pool))
-		if tag.WasCounted = tags.contains(uint32(tag.Hash)); tag.WasCounted {
+		tag.WasCounted = tags.contains(uint32(tag.Hash))
+		if tag.WasCounted {
 			return b
 		}
 		if found == nil {
