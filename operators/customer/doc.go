@@ -13,6 +13,7 @@
 //
 // The key of a home is the smallest key of its members. When two homes are linked, the one
 // with the greater key moves to the other; when a home falls apart, each part moves to its own.
+// The sides of a split are the exception: they stay in one home (latewithdrawal.go).
 // Messages follow a moved identifier in order.
 //
 // A large home keeps an index, so that an event costs the same at any size, and does work that

@@ -1,6 +1,7 @@
 package customer
 
 import (
+	"cmp"
 	"slices"
 
 	"anabranch.dev/operators"
@@ -12,6 +13,9 @@ import (
 // All sides of a split keep the withdrawals of consent. A withdrawal that is older than a split may arrive after it.
 // The links no longer show who was one customer then, so every member of a divided customer notes the split's time.
 // Members of one home with the same note were one customer until that time.
+//
+// Members with a note stay in one home even if no link connects them any more. That happens after a split of one rule,
+// and when an identifier between them is erased or becomes shared.
 
 // PastSplit is a split that has divided a customer.
 type PastSplit struct {
@@ -40,11 +44,14 @@ func (cg *consentGuard) noteSplits(s *regrouping) {
 	}
 	for i := range s.residents {
 		r := &s.residents[i]
-		switch at := splitAt[r.formerID]; {
-		case at == 0 || !isDivided[r.formerID] || slices.Contains(r.Splits, PastSplit{at}):
-		case cg.large != nil:
+		at := splitAt[r.formerID]
+		if at == 0 || !isDivided[r.formerID] || slices.Contains(r.Splits, PastSplit{at}) {
+			continue
+		}
+		r.Splits = r.insertSplit(at) // the regrouping goes on to decide who stays in the home
+		if cg.large != nil {
 			cg.backlog.planTask(Task{Kind: taskNoteSplit, Key: r.key, Number: int64(at)})
-		default:
+		} else {
 			cg.noteSplit(r.key, at)
 		}
 	}
@@ -53,32 +60,86 @@ func (cg *consentGuard) noteSplits(s *regrouping) {
 // findNewSplits returns by former customer the time of a split that names a member who has not noted it, or nil. One
 // pass of a large home can apply several splits. The latest then counts, which errs towards opting out.
 func (s *regrouping) findNewSplits() (splitAt map[string]state.Time) {
+	addSplit := func(r *resident, at state.Time) {
+		if r == nil || at == 0 || slices.Contains(r.Splits, PastSplit{at}) {
+			return
+		}
+		if splitAt == nil {
+			splitAt = map[string]state.Time{}
+		}
+		splitAt[r.formerID] = max(splitAt[r.formerID], at)
+	}
 	for i := range s.links {
-		l := &s.links[i]
-		if !identity.KeepsApart(&l.Evidence) {
-			continue
+		if l := &s.links[i]; identity.KeepsApart(&l.Evidence) {
+			addSplit(s.byKey[l.A], l.Evidence.Time)
+			addSplit(s.byKey[l.B], l.Evidence.Time)
 		}
-		for _, r := range [...]*resident{s.byKey[l.A], s.byKey[l.B]} {
-			if r == nil || slices.Contains(r.Splits, PastSplit{l.Evidence.Time}) {
-				continue
-			}
-			if splitAt == nil {
-				splitAt = map[string]state.Time{}
-			}
-			splitAt[r.formerID] = max(splitAt[r.formerID], l.Evidence.Time)
-		}
+	}
+	for i := range s.residents {
+		addSplit(&s.residents[i], s.residents[i].UnlinkedAt)
 	}
 	return splitAt
 }
 
+// noteUnlinking records a split that the links will not show.
+func (ro *roster) noteUnlinking(key string, at state.Time) {
+	m, isHere := ro.members.Get(ro.c, key)
+	if isHere && at > m.UnlinkedAt {
+		m.UnlinkedAt = at
+		ro.members.Set(ro.c, key, m)
+	}
+}
+
+// listTies returns links that keep the members with past splits in one home, or nil. These links are never stored, and
+// join no customers. They include the member with the home's key, because a handover arrives in several messages: a
+// tied member must stay although the others have yet to come. An expired member must be alone to leave, so it is not tied.
+func listTies(home string, residents []resident) (ties []identity.Link) {
+	anchor := ""
+	for i := range residents {
+		if r := &residents[i]; r.key == home && !r.isEmptied() {
+			anchor = home
+		}
+	}
+	for i := range residents {
+		if r := &residents[i]; len(r.Splits) > 0 {
+			anchor = cmp.Or(anchor, r.key)
+			ties = append(ties, identity.Link{A: anchor, B: r.key})
+		}
+	}
+	return ties
+}
+
+// joinTiedParts returns the parts that move between homes as a whole, given those that links connect.
+func (s *regrouping) joinTiedParts(home string, connected []identity.Customer) []identity.Customer {
+	ties := listTies(home, s.residents)
+	if ties == nil {
+		return connected
+	}
+	return identity.Components(append(ties, s.links...), asMembers(s.residents))
+}
+
+// listMovers returns the members that move to another home with key.
+func (ro *roster) listMovers(key string) []string {
+	if ro.members.Count(ro.c) == 1 {
+		return []string{key}
+	}
+	residents := ro.allResidents()
+	return findConnected(key, append(ro.allLinks(), listTies(ro.c.Key(), residents)...), asMembers(residents))
+}
+
 func (cg *consentGuard) noteSplit(key string, at state.Time) {
 	m, _ := cg.roster.members.Get(cg.c, key)
-	m.Splits = slices.Insert(slices.Clone(m.Splits), m.countSplitsUntil(at), PastSplit{at})
+	m.Splits = m.insertSplit(at)
 	if len(m.Splits) > maxPastSplits {
 		m.Splits = m.Splits[1:]
 		operators.CountForgotten(cg.c, "past_splits", 1)
 	}
 	cg.roster.members.Set(cg.c, key, m)
+}
+
+// insertSplit returns a copy of the member's splits with one more.
+func (m *Member) insertSplit(at state.Time) []PastSplit {
+	return slices.Insert(slices.Clone(m.Splits), m.countSplitsUntil(at), PastSplit{at})
 }
 
 func (m *Member) countSplitsUntil(t state.Time) (n int) {

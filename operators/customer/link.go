@@ -1,8 +1,6 @@
 package customer
 
 import (
-	"math"
-
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -26,6 +24,9 @@ type linker struct {
 
 // updateLink stores or withdraws a link, and invites the other end if it lives elsewhere.
 func (lk *linker) updateLink(key string, l *event.MemberLink) {
+	if l.SplitAt != 0 {
+		lk.roster.noteUnlinking(key, l.SplitAt)
+	}
 	if l.Evidence == nil && lk.large != nil {
 		lk.endInvitation(key, l.Other)
 		lk.linkIndex.withdrawLink(key, l.Other, l.Because)
@@ -125,7 +126,7 @@ func (lk *linker) handleInvitation(key string, m *event.HomeMerge) {
 	case m.Home < self && lk.large != nil:
 		lk.passes.planPass(key, m)
 	case m.Home < self:
-		lk.mover.handOver(lk.roster.connectedMembers(key, math.MaxInt64), m.Home)
+		lk.mover.handOver(lk.roster.listMovers(key), m.Home)
 		lk.inviter.answerInvitation(key, m, m.Home)
 	default:
 		lk.inviter.noteInvitation(key, m.Other)

@@ -33,11 +33,12 @@ func (pt *partitioner) partitionHome(because *event.LinkEvidence) {
 	s.because, s.budget = because, maxChangesPerCall
 	parts, customers, refused := s.partitionCompleteParts()
 	s.setCustomers(customers)
-	if len(customers) != 1 { // a split links its sides, so they are in one part, and wait together
+	mayDivide := len(customers) != 1 || len(customers[0].Members) < len(s.residents)
+	if mayDivide {
 		pt.guard.noteSplits(s)
 	}
 	hasConsents := pt.guard.isNeeded(s.residents)
-	if hasConsents && (len(customers) != 1 || len(customers[0].Members) < len(s.residents)) {
+	if hasConsents && mayDivide {
 		pt.guard.keepWithdrawals(s, identity.Components(s.links, asMembers(s.residents)))
 	}
 	joined := s.reassignMembers(customers)
@@ -52,10 +53,7 @@ func (pt *partitioner) partitionHome(because *event.LinkEvidence) {
 	}
 	s.proposeRefused(refused)
 	pt.brands.ReviewAll("", pt.brands.countRecords())
-	for _, p := range parts {
-		if p.Members[0] == pt.c.Key() {
-			continue
-		}
+	for _, p := range s.listLeavingParts(pt.c.Key(), parts) {
 		s.budget--
 		if s.budget >= 0 {
 			pt.mover.handOver(p.Members, p.Members[0])
@@ -79,6 +77,18 @@ func (s *regrouping) partitionCompleteParts() (parts, customers []identity.Custo
 		return customers, customers, refused
 	}
 	return identity.Components(s.links, members), customers, refused
+}
+
+// listLeavingParts returns the parts that move to a home of their own, given the complete connected parts.
+func (s *regrouping) listLeavingParts(home string, complete []identity.Customer) []identity.Customer {
+	staysHome := func(part identity.Customer) bool { return part.Members[0] == home }
+	if len(complete) == 0 || len(complete) == 1 && staysHome(complete[0]) {
+		return nil
+	}
+	waiting := s.listWaiting()
+	return slices.DeleteFunc(slices.Clone(s.joinTiedParts(home, complete)), func(part identity.Customer) bool {
+		return staysHome(part) || waiting.includesMemberOf(part)
+	})
 }
 
 func (pt *partitioner) revokeContestedGrants(s *regrouping, refused []identity.Refusal) {

@@ -40,7 +40,12 @@ func (pp *passPlanner) planPass(key string, meeting *event.HomeMerge) {
 		return !a || !b
 	})
 	pp.beginPass(len(s.residents))
-	parts, leaving := identity.Components(s.links, asMembers(s.residents)), map[string]string{} // new home by key
+	all := asMembers(s.residents)
+	customers, refused := identity.Partition(s.links, all, s.guards)
+	s.setCustomers(customers)
+	pp.guard.noteSplits(s)
+	connected := identity.Components(s.links, all)
+	parts, leaving := s.joinTiedParts(pp.c.Key(), connected), map[string]string{} // new home by key
 	for _, p := range parts {
 		to := p.Members[0]
 		switch {
@@ -56,7 +61,7 @@ func (pp *passPlanner) planPass(key string, meeting *event.HomeMerge) {
 			leaving[key] = to
 		}
 	}
-	pp.planCustomers(s, parts, leaving)
+	pp.planCustomers(s, customers, refused, connected, leaving)
 	for _, p := range parts {
 		if to := leaving[p.Members[0]]; to != "" {
 			pp.planHandover(p.Members, owners, to)
@@ -98,11 +103,10 @@ func (pp *passPlanner) beginPass(residents int) {
 	pp.backlog.planTask(Task{Kind: taskClearIndex})
 }
 
-// planCustomers divides the residents into customers, and plans their changes and their index.
-func (pp *passPlanner) planCustomers(s *regrouping, parts []identity.Customer, leaving map[string]string) {
+// planCustomers plans the changes and the index of the new customers.
+func (pp *passPlanner) planCustomers(s *regrouping, customers []identity.Customer, refused []identity.Refusal,
+	parts []identity.Customer, leaving map[string]string) {
 	all := asMembers(s.residents)
-	customers, refused := identity.Partition(s.links, all, s.guards)
-	s.setCustomers(customers)
 	hasOtherUsers := slices.ContainsFunc(refused, func(r identity.Refusal) bool { return r.ShowsOtherUser() })
 	if pp.large.IsRanked && hasOtherUsers || identity.HasLastingDispute(s.links, all) {
 		pp.large.Irregular = true // a new link of a disputed member may be refused
@@ -122,7 +126,6 @@ func (pp *passPlanner) planCustomers(s *regrouping, parts []identity.Customer, l
 			pp.backlog.planTask(Task{Kind: taskRelabel, Key: r.key, Customer: s.customerOf[r.key]})
 		}
 	}
-	pp.guard.noteSplits(s)
 	var doubtful []string
 	if pp.guard.isNeeded(s.residents) {
 		pp.guard.keepWithdrawals(s, parts)

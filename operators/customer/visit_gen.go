@@ -461,12 +461,12 @@ func (x *Member) Visit(v state.Visitor) {
 		e.End(e.Fields(16).String(x.OwnID).Int(int64(x.FirstSeen)).String(x.Customer).Bool(x.Published).String(x.AliasOf).Int(x.Version).String(x.Tier).String(x.Stage).
 			String(x.Strategy).Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).Bool(x.Identified).Int(x.TimelineRows).Int(x.Consents).
 			Struct(e, &x.Whereabouts).Int(x.Moves).Bool(x.Erased))
-		if e.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.Retention != nil) {
+		if e.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil) {
 			e.End(e.Fields(1).Optional(e, x.Following != nil, x.Following))
 		}
-		if e.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.Retention != nil) {
-			e.End(e.Fields(6).Bool(x.IsFirstIndirect).Int(int64(x.FirstDirect)).Int(int64(x.ContestedSince)).Bool(x.LacksRetailerEvent).Bool(x.WasSplitOff).
-				Structs(e, len(x.Splits), func(i int) state.Visitable { return &x.Splits[i] }))
+		if e.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil) {
+			e.End(e.Fields(7).Bool(x.IsFirstIndirect).Int(int64(x.FirstDirect)).Int(int64(x.ContestedSince)).Bool(x.LacksRetailerEvent).Bool(x.WasSplitOff).
+				Structs(e, len(x.Splits), func(i int) state.Visitable { return &x.Splits[i] }).Int(int64(x.UnlinkedAt)))
 		}
 		if e.Level() >= feature.Retention && (x.Retention != nil) {
 			e.End(e.Fields(1).Optional(e, x.Retention != nil, x.Retention))
@@ -484,6 +484,7 @@ func (x *Member) Visit(v state.Visitor) {
 		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
 			d.Fields(5).Bool(&x.IsFirstIndirect).Int((*int64)(&x.FirstDirect)).Int((*int64)(&x.ContestedSince)).Bool(&x.LacksRetailerEvent).Bool(&x.WasSplitOff)
 			state.VisitStructs(v, "splits", &x.Splits)
+			d.Fields(1).Int((*int64)(&x.UnlinkedAt))
 		}
 		if d.Level() >= feature.Retention && d.VisitsRare(false) {
 			state.VisitOptional(v, "retention", &x.Retention)
@@ -491,11 +492,11 @@ func (x *Member) Visit(v state.Visitor) {
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(88+len(x.OwnID)+len(x.Customer)+len(x.AliasOf)+len(x.Tier)+len(x.Stage)+len(x.Strategy)).
 			AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).AddStruct(true, &x.Whereabouts)
-		if b.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.Retention != nil) {
+		if b.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil) {
 			b.Add(5).AddStruct(x.Following != nil, x.Following)
 		}
-		if b.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.Retention != nil) {
-			b.Add(26).AddStructs(len(x.Splits), func(i int) state.Visitable { return &x.Splits[i] })
+		if b.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil) {
+			b.Add(35).AddStructs(len(x.Splits), func(i int) state.Visitable { return &x.Splits[i] })
 		}
 		if b.Level() >= feature.Retention && (x.Retention != nil) {
 			b.Add(5).AddStruct(x.Retention != nil, x.Retention)
@@ -517,16 +518,17 @@ func (x *Member) Visit(v state.Visitor) {
 		state.VisitStruct(v, "stay", &x.Whereabouts)
 		v.Int("moves", &x.Moves)
 		v.Bool("erased", &x.Erased)
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.Retention != nil) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil) {
 			state.VisitOptional(v, "following", &x.Following)
 		}
-		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.Retention != nil) {
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil) {
 			v.Bool("first_indirect", &x.IsFirstIndirect)
 			v.Time("first_direct", &x.FirstDirect)
 			v.Time("contested", &x.ContestedSince)
 			v.Bool("lacks_retailer_event", &x.LacksRetailerEvent)
 			v.Bool("was_split_off", &x.WasSplitOff)
 			state.VisitStructs(v, "splits", &x.Splits)
+			v.Time("unlinked_at", &x.UnlinkedAt)
 		}
 		if v.Level() >= feature.Retention && state.VisitsRare(v, x.Retention != nil) {
 			state.VisitOptional(v, "retention", &x.Retention)

@@ -146,6 +146,9 @@ type MemberLink struct {
 	Evidence *LinkEvidence `v:"evidence"` // the strongest; nil: no longer linked
 	Because  *LinkEvidence `v:"because"`  // the withdrawn link
 	Since    state.Time    `v:"since"`    // time of the earliest remaining link
+
+	// SplitAt is the time of the split that has changed the link, unless Evidence keeps the two apart.
+	SplitAt state.Time `v:"split_at" since:"feature.Subjects" rare:"true"`
 }
 
 // HomeMerge merges the homes of two linked identifiers into the one with the smaller key.

@@ -3594,18 +3594,30 @@ func (x *Guest) Visit(v state.Visitor) {
 func (x *MemberLink) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Other).Optional(e, x.Evidence != nil, x.Evidence).Optional(e, x.Because != nil, x.Because).Int(int64(x.Since)))
+		if e.Level() >= feature.Subjects && (x.SplitAt != 0) {
+			e.End(e.Fields(1).Int(int64(x.SplitAt)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Other)
 		state.VisitOptional(v, "evidence", &x.Evidence)
 		state.VisitOptional(v, "because", &x.Because)
 		d.Fields(1).Int((*int64)(&x.Since))
+		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.SplitAt))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(24+len(x.Other)).AddStruct(x.Evidence != nil, x.Evidence).AddStruct(x.Because != nil, x.Because)
+		if b.Level() >= feature.Subjects && (x.SplitAt != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.String("other", &x.Other)
 		state.VisitOptional(v, "evidence", &x.Evidence)
 		state.VisitOptional(v, "because", &x.Because)
 		v.Time("since", &x.Since)
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.SplitAt != 0) {
+			v.Time("split_at", &x.SplitAt)
+		}
 	}
 }
 

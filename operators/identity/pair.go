@@ -173,6 +173,9 @@ func (tx *txn) reportLink(other string, p *Partner) {
 	if (best == nil || KeepsApart(best)) && p.isLinked() {
 		link.Because = p.Reported
 	}
+	if !KeepsApart(best) && tx.c.Level() >= feature.Subjects {
+		link.SplitAt = p.findSplitOfReported()
+	}
 	if p.Reported, p.Since = best, since; tx.mayBeGuest && best != nil {
 		tx.askToBeGuest(other)
 	}
@@ -295,6 +298,14 @@ func (p *Partner) withdrawnUntil(rule string) (cut state.Time) {
 		}
 	}
 	return cut
+}
+
+// findSplitOfReported returns the time of the split that withdraws the evidence that the home has, or 0.
+func (p *Partner) findSplitOfReported() state.Time {
+	if !p.isLinked() || p.withdrawnUntil(p.Reported.Rule) < p.Reported.Time {
+		return 0
+	}
+	return p.withdrawnUntil(p.Reported.Rule)
 }
 
 func sameEvidence(a, b *event.LinkEvidence) bool {

@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/operatortest"
 )
 
 func (s *subjectShop) splitByRule(rule, who string) {
@@ -58,5 +59,78 @@ func TestLargeSplitReportsWhomItLeavesTogether(t *testing.T) {
 		s.split(who)
 		s.expectCustomer("email:e2", "email:e2")
 		s.expectAlerts("not_split email:e0")
+	})
+}
+
+func TestLateWithdrawalCrossesSplitThatLeavesNoLink(t *testing.T) {
+	shareNumber := func(s *subjectShop) {
+		for i := range 20 {
+			s.link(fmt.Sprint("email:stranger", i, " phone:store"))
+		}
+		s.expectCustomer("phone:store", "")
+	}
+	divisions := []struct {
+		name   string
+		divide func(s *subjectShop)
+	}{
+		{"a split of one rule", func(s *subjectShop) { s.splitByRule("crm", "email:bob phone:store") }},
+		{"a split of one rule, and then a merge with another home", func(s *subjectShop) {
+			s.splitByRule("crm", "email:bob phone:store")
+			s.link("account:bob cookie:bob")
+			s.link("account:bob email:bob")
+		}},
+		{"an identifier of the split becomes shared", func(s *subjectShop) {
+			s.split("email:bob phone:store")
+			shareNumber(s)
+		}},
+		{"an identifier of the split is erased with its side", func(s *subjectShop) {
+			s.splitByRule("crm", "email:bob phone:store")
+			s.split("email:ann phone:store")
+			s.erase("phone:store")
+			s.expectCustomer("phone:store", "")
+		}},
+	}
+	for _, division := range divisions {
+		for _, cards := range []int{0, 60} { // a small home and a large one
+			for _, names := range [][2]string{{"ann", "bob"}, {"bob", "ann"}} {
+				name := fmt.Sprint(division.name, ", ", cards, " cards, withdrawn by ", names[0])
+				inSubjectShops(t, name, func(s *subjectShop) {
+					s.linkByRule("crm", "email:ann phone:store")
+					s.linkByRule("crm", "email:bob phone:store")
+					for i := range cards {
+						s.link(fmt.Sprint("email:ann payment_token:", i))
+					}
+					s.consent("email:ann", true)
+					s.consent("email:bob", true)
+					beforeSplit := s.Now() - 1
+					if s.view("email:ann").Profile.Customer != s.view("email:bob").Profile.Customer {
+						s.t.Fatal("the two were never one customer")
+					}
+					division.divide(s)
+					s.tellAll("clock +1m")
+					withdrawer, other := "email:"+names[0], "email:"+names[1]
+					s.consent(withdrawer, false)
+					s.tellAll("clock +5s")
+					s.expectMarketing(other, true)
+					s.withdrawAt(withdrawer, beforeSplit)
+					s.tellAll("clock +5s")
+					s.expectMarketing(other, false)
+				})
+			}
+		}
+	}
+}
+
+func TestLateWithdrawalStopsAtRuleSplitThatDividedNobody(t *testing.T) {
+	inSubjectShops(t, "the split arrives before its link", func(s *subjectShop) {
+		s.consent("email:ann", true)
+		s.consent("email:bob", true)
+		beforeSplit := s.Now() - 1
+		s.splitByRule("crm", "email:ann email:bob")
+		link := &event.IdentityLinked{Identifiers: parseIdentifiers("email:ann email:bob"), Rule: "crm"}
+		s.readEffects(s.Rig.Tell("identity.linked", link, operatortest.Envelope{Time: beforeSplit}))
+		s.withdrawAt("email:bob", beforeSplit)
+		s.expectMarketing("email:bob", false)
+		s.expectMarketing("email:ann", true)
 	})
 }

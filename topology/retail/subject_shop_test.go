@@ -94,6 +94,12 @@ func (s *subjectShop) consent(who string, isGranted bool) {
 		&event.ConsentChanged{Identifiers: parseIdentifiers(who), Purpose: "marketing", Granted: isGranted})
 }
 
+// withdrawAt sends a withdrawal of consent with an event time in the past.
+func (s *subjectShop) withdrawAt(who string, at state.Time) {
+	e := &event.ConsentChanged{Identifiers: parseIdentifiers(who), Purpose: "marketing"}
+	s.readEffects(s.Rig.Tell("consent.changed", e, operatortest.Envelope{Time: at}))
+}
+
 func listOneHat() []event.Line {
 	return []event.Line{{Line: 1, SKU: "HAT", Quantity: 1, UnitPrice: 50 * state.One}}
 }

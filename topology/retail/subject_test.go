@@ -316,10 +316,6 @@ func TestSplitSeparatesIndirectLinks(t *testing.T) {
 
 // With several groups, a split can also overtake a withdrawal that was sent just before it.
 func TestLateWithdrawalCrossesSplit(t *testing.T) {
-	withdrawAt := func(s *subjectShop, who string, at state.Time) {
-		e := &event.ConsentChanged{Identifiers: parseIdentifiers(who), Purpose: "marketing"}
-		s.readEffects(s.Rig.Tell("consent.changed", e, operatortest.Envelope{Time: at}))
-	}
 	for _, devices := range []int{0, 60} { // a small home and a large one
 		inSubjectShops(t, fmt.Sprint("three guests with ", devices, " devices"), func(s *subjectShop) {
 			for _, name := range []string{"ann", "bob", "carl"} {
@@ -336,7 +332,7 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 			s.tellAll("clock +5s")
 			s.consent("weibo:bob", false)
 			s.expectMarketing("email:ann", true)
-			withdrawAt(s, "weibo:bob", beforeSplits)
+			s.withdrawAt("weibo:bob", beforeSplits)
 			s.tellAll("clock +5s")
 			s.expectMarketing("email:ann", false)
 			s.expectMarketing("email:carl", false)
@@ -354,7 +350,7 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 			beforeSplit := s.Now() - 1
 			s.split("email:bob cookie:laptop")
 			s.logIn("account:carl email:carl cookie:laptop")
-			withdrawAt(s, withdrawer, beforeSplit)
+			s.withdrawAt(withdrawer, beforeSplit)
 			s.expectMarketing("account:carl", true)
 			s.expectMarketing("email:ann", false)
 			s.expectMarketing("email:bob", false)
@@ -370,7 +366,7 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 			s.split(pair)
 		}
 		s.link("email:b cookie:laptop")
-		withdrawAt(s, "email:a", beforeSplits)
+		s.withdrawAt("email:a", beforeSplits)
 		s.expectMarketing("email:c", false)
 	})
 	inSubjectShops(t, "an address that passes to the account that it was refused to", func(s *subjectShop) {
@@ -379,7 +375,7 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 		s.logIn("loyalty:bob email:family")
 		beforeSplit := s.Now() - 1
 		s.split("loyalty:ann email:family")
-		withdrawAt(s, "email:family", beforeSplit)
+		s.withdrawAt("email:family", beforeSplit)
 		s.expectMarketing("loyalty:ann", false)
 	})
 	inSubjectShops(t, "a repeated split", func(s *subjectShop) {
@@ -390,14 +386,14 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 		s.split("email:bob cookie:laptop")
 		s.logIn("account:carl email:carl cookie:laptop")
 		s.split("email:bob cookie:laptop")
-		withdrawAt(s, "email:bob", beforeSplit)
+		s.withdrawAt("email:bob", beforeSplit)
 		s.expectMarketing("email:ann", false)
 	})
 	inSubjectShops(t, "a side with only a device", func(s *subjectShop) {
 		s.link("account:ann device:app")
 		beforeSplit := s.Now() - 1
 		s.split("account:ann device:app")
-		withdrawAt(s, "account:ann", beforeSplit)
+		s.withdrawAt("account:ann", beforeSplit)
 		if consents := s.view("device:app").Profile.Consents; len(consents) != 1 || consents[0].Granted {
 			s.t.Errorf("the device has the consents %+v; want the withdrawal", consents)
 		}
@@ -407,7 +403,7 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 		s.consent("account:bob", true)
 		beforeSplit := s.Now() - 1
 		s.split("account:ann email:ann")
-		withdrawAt(s, "account:ann", beforeSplit)
+		s.withdrawAt("account:ann", beforeSplit)
 		s.expectMarketing("account:bob", true)
 	})
 	inSubjectShops(t, "a phone number that changes hands", func(s *subjectShop) {
@@ -416,7 +412,7 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 		beforeSplit := s.Now() - 1
 		s.split("account:ann phone:reused")
 		s.logIn("account:bob phone:reused")
-		withdrawAt(s, "account:bob", beforeSplit)
+		s.withdrawAt("account:bob", beforeSplit)
 		s.expectMarketing("account:ann", true)
 	})
 	inSubjectShops(t, "guests who register after the split", func(s *subjectShop) {
@@ -428,7 +424,7 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 		s.logIn("account:carl email:carl cookie:laptop")
 		s.logIn("account:ann email:ann")
 		s.logIn("account:bob email:bob")
-		withdrawAt(s, "email:bob", beforeSplit)
+		s.withdrawAt("email:bob", beforeSplit)
 		s.expectMarketing("email:ann", false)
 	})
 	inSubjectShops(t, "a guest whom the split does not concern", func(s *subjectShop) {
@@ -437,7 +433,7 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 		s.consent("email:carl", true)
 		beforeSplit := s.Now() - 1
 		s.split("account:ann email:ann")
-		withdrawAt(s, "account:bob", beforeSplit)
+		s.withdrawAt("account:bob", beforeSplit)
 		s.expectMarketing("email:carl", true)
 	})
 	inSubjectShops(t, "two card holders who were never one customer", func(s *subjectShop) {
@@ -446,7 +442,7 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 		s.consent("loyalty:bob", true)
 		beforeSplit := s.Now() - 1
 		s.split("loyalty:bob cookie:laptop")
-		withdrawAt(s, "loyalty:ann", beforeSplit)
+		s.withdrawAt("loyalty:ann", beforeSplit)
 		s.expectMarketing("loyalty:bob", true)
 	})
 	inSubjectShops(t, "a stranger behind a brand's refused link", func(s *subjectShop) {
@@ -457,7 +453,7 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 		beforeSplit := s.Now() - 1
 		s.split("email:ann cookie:a")
 		s.expectCustomer("email:ann", "email:ann")
-		withdrawAt(s, "email:ann", beforeSplit)
+		s.withdrawAt("email:ann", beforeSplit)
 		s.expectMarketing("email:bob", true)
 	})
 	inSubjectShops(t, "a link that is split and made again", func(s *subjectShop) {
@@ -468,7 +464,7 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 		s.split("email:a email:b")
 		s.split("email:b email:c")
 		s.link("email:b email:c")
-		withdrawAt(s, "email:c", beforeSplits)
+		s.withdrawAt("email:c", beforeSplits)
 		s.expectMarketing("email:a", false)
 	})
 	inSubjectShops(t, "an account that joins one side later", func(s *subjectShop) {
@@ -480,7 +476,7 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 		s.logIn("account:n email:a")
 		s.link("account:n cookie:laptop")
 		s.link("account:n cookie:tablet")
-		withdrawAt(s, "account:n", beforeSplit)
+		s.withdrawAt("account:n", beforeSplit)
 		s.expectMarketing("email:x", true)
 	})
 	inSubjectShops(t, "a split that undoes a brand's merge", func(s *subjectShop) {
@@ -488,7 +484,7 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 		s.consent("email:b", true)
 		beforeSplit := s.Now() - 1
 		s.split("email:a cookie:x")
-		withdrawAt(s, "email:a", beforeSplit)
+		s.withdrawAt("email:a", beforeSplit)
 		s.expectMarketing("email:b", false)
 	})
 	inSubjectShops(t, "more splits than an identifier keeps", func(s *subjectShop) {
@@ -500,7 +496,7 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 			beforeSplit[i] = s.Now() - 1
 			s.split(pair)
 		}
-		withdrawAt(s, "account:ann", beforeSplit[8])
+		s.withdrawAt("account:ann", beforeSplit[8])
 		s.expectMarketing("weibo:7", true)
 		s.expectMarketing("weibo:8", false)
 		if n := s.Forgotten["past_splits"]; n != 1 {
@@ -539,7 +535,7 @@ func TestLateWithdrawalCrossesSplit(t *testing.T) {
 			for deliver() {
 			}
 			s.Rig.Slow(false)
-			withdrawAt(s, "email:bob", beforeSplit)
+			s.withdrawAt("email:bob", beforeSplit)
 			s.expectMarketing("email:ann", false)
 		})
 	}
