@@ -48,7 +48,7 @@ func (s *shop) sendArrivals(arrivals ...arrival) {
 	slices.SortStableFunc(arrivals, func(a, b arrival) int { return cmp.Compare(a.at, b.at) })
 	for _, a := range arrivals {
 		s.waitUntil(a.at)
-		s.tell(a.input)
+		s.sendInput(a.input)
 	}
 }
 

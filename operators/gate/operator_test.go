@@ -137,7 +137,7 @@ func (s *shop) sendInputs(inputs ...input) {
 	s.t.Helper()
 	for _, in := range inputs {
 		s.waitUntil(in.at)
-		s.tell(in)
+		s.sendInput(in)
 	}
 }
 
@@ -146,7 +146,7 @@ func (s *shop) waitUntil(at state.Time) {
 	s.followOutput(s.Step(max(0, start+at-s.Now())))
 }
 
-func (s *shop) tell(in input) {
+func (s *shop) sendInput(in input) {
 	s.t.Helper()
 	s.followOutput(s.Tell(in.name, in.value, operatortest.Envelope{Time: start + in.at}))
 }
