@@ -198,11 +198,13 @@ func (v *comparison) markShelves() {
 			}
 		}
 		shelves, missing := v.shelvesOf(b), max(0, -max(gap, proven))
+		doubled := v.countDoubled(b, missing)
+		missing += doubled
 		if v.policy.PromiseMissing {
 			missing = 0
 		}
 		for j, units := range spreadLoss(shelves, missing) {
-			v.tx.markShelf(shelves[j], gap != 0, units)
+			v.tx.markShelf(shelves[j], gap != 0 || doubled > 0, units)
 		}
 	}
 }

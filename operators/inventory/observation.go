@@ -48,9 +48,10 @@ type Balance struct {
 	// Unconfirmed is the units that the last count has missed, and that Gap does not include.
 	Unconfirmed int64 `v:"unconfirmed" since:"feature.CountEvidence" rare:"true"`
 	// Added is the surplus that counts have booked since the book was last counted by other means.
-	Added   int64      `v:"added" since:"feature.CountEvidence" rare:"true"`
-	Taken   []TakenTag `v:"taken" since:"feature.ExitEvidence" rare:"true"`   // oldest first
-	Alerted state.Time `v:"alerted" since:"feature.ExitEvidence" rare:"true"` // when a tag last left unpaid
+	Added   int64          `v:"added" since:"feature.CountEvidence" rare:"true"`
+	Surplus *BookedSurplus `v:"surplus" since:"feature.CountEvidence" rare:"true"`
+	Taken   []TakenTag     `v:"taken" since:"feature.ExitEvidence" rare:"true"`   // oldest first
+	Alerted state.Time     `v:"alerted" since:"feature.ExitEvidence" rare:"true"` // when a tag last left unpaid
 	// Overdrawn is how many of Taken the gap does not include, because sales have left too few units in the book.
 	Overdrawn int64 `v:"overdrawn" since:"feature.ExitEvidence" rare:"true"`
 	// Excused are the latest alerted tags that were taken for a delivery on its way in.
@@ -314,8 +315,9 @@ func (v *comparison) carryForward(b *Balance) {
 	corrected := closeGap(gap, correction)
 	b.Gap = max(-now, corrected)
 	b.Overdrawn = min(b.Overdrawn+b.Gap-corrected, int64(len(b.Taken)))
+	b.Surplus = b.Surplus.followBook(came, cameAt, correction, now)
 	if recounted {
-		b.Gap, b.Unconfirmed, b.Added = 0, 0, 0
+		b.Gap, b.Unconfirmed, b.Added, b.Surplus = 0, 0, 0, nil
 		b.Taken, b.Overdrawn = nil, 0
 	}
 	if len(b.History) > 0 {

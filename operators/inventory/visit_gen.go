@@ -519,6 +519,20 @@ func (x *PendingCount) Visit(v state.Visitor) {
 	}
 }
 
+func (x *BookedSurplus) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(x.Units).Int(int64(x.Until)).Int(x.Doubled))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int(&x.Units).Int((*int64)(&x.Until)).Int(&x.Doubled)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Int("units", &x.Units)
+		v.Time("until", &x.Until)
+		v.Int("doubled", &x.Doubled)
+	}
+}
+
 func (x *Listing) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Bool(x.Begun).Bool(x.Tagged))
@@ -662,8 +676,9 @@ func (x *ZoneCount) Visit(v state.Visitor) {
 func (x *Balance) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Pool).Bool(x.Watched).Int(int64(x.Counted)).Int(x.Gap).Int(x.Hidden).String(x.Lost).Int(x.Sighted).Int(int64(x.Gained)))
-		if e.Level() >= feature.CountEvidence && (len(x.History) > 0 || x.Left != 0 || x.Unconfirmed != 0 || x.Added != 0 || len(x.Taken) > 0 || x.Alerted != 0 || x.Overdrawn != 0 || len(x.Excused) > 0) {
-			e.End(e.Fields(4).Structs(e, len(x.History), func(i int) state.Visitable { return &x.History[i] }).Int(x.Left).Int(x.Unconfirmed).Int(x.Added))
+		if e.Level() >= feature.CountEvidence && (len(x.History) > 0 || x.Left != 0 || x.Unconfirmed != 0 || x.Added != 0 || x.Surplus != nil || len(x.Taken) > 0 || x.Alerted != 0 || x.Overdrawn != 0 || len(x.Excused) > 0) {
+			e.End(e.Fields(5).Structs(e, len(x.History), func(i int) state.Visitable { return &x.History[i] }).Int(x.Left).Int(x.Unconfirmed).Int(x.Added).
+				Optional(e, x.Surplus != nil, x.Surplus))
 		}
 		if e.Level() >= feature.ExitEvidence && (len(x.Taken) > 0 || x.Alerted != 0 || x.Overdrawn != 0 || len(x.Excused) > 0) {
 			e.End(e.Fields(4).Structs(e, len(x.Taken), func(i int) state.Visitable { return &x.Taken[i] }).Int(int64(x.Alerted)).Int(x.Overdrawn).
@@ -674,6 +689,7 @@ func (x *Balance) Visit(v state.Visitor) {
 		if d.Level() >= feature.CountEvidence && d.VisitsRare(false) {
 			state.VisitStructs(v, "history", &x.History)
 			d.Fields(3).Int(&x.Left).Int(&x.Unconfirmed).Int(&x.Added)
+			state.VisitOptional(v, "surplus", &x.Surplus)
 		}
 		if d.Level() >= feature.ExitEvidence && d.VisitsRare(false) {
 			state.VisitStructs(v, "taken", &x.Taken)
@@ -682,8 +698,8 @@ func (x *Balance) Visit(v state.Visitor) {
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(56 + len(x.Pool) + len(x.Lost))
-		if b.Level() >= feature.CountEvidence && (len(x.History) > 0 || x.Left != 0 || x.Unconfirmed != 0 || x.Added != 0 || len(x.Taken) > 0 || x.Alerted != 0 || x.Overdrawn != 0 || len(x.Excused) > 0) {
-			b.Add(32).AddStructs(len(x.History), func(i int) state.Visitable { return &x.History[i] })
+		if b.Level() >= feature.CountEvidence && (len(x.History) > 0 || x.Left != 0 || x.Unconfirmed != 0 || x.Added != 0 || x.Surplus != nil || len(x.Taken) > 0 || x.Alerted != 0 || x.Overdrawn != 0 || len(x.Excused) > 0) {
+			b.Add(37).AddStructs(len(x.History), func(i int) state.Visitable { return &x.History[i] }).AddStruct(x.Surplus != nil, x.Surplus)
 		}
 		if b.Level() >= feature.ExitEvidence && (len(x.Taken) > 0 || x.Alerted != 0 || x.Overdrawn != 0 || len(x.Excused) > 0) {
 			b.Add(28).AddStructs(len(x.Taken), func(i int) state.Visitable { return &x.Taken[i] }).
@@ -698,11 +714,12 @@ func (x *Balance) Visit(v state.Visitor) {
 		v.String("lost", &x.Lost)
 		v.Int("sighted", &x.Sighted)
 		v.Time("gained", &x.Gained)
-		if v.Level() >= feature.CountEvidence && state.VisitsRare(v, len(x.History) > 0 || x.Left != 0 || x.Unconfirmed != 0 || x.Added != 0 || len(x.Taken) > 0 || x.Alerted != 0 || x.Overdrawn != 0 || len(x.Excused) > 0) {
+		if v.Level() >= feature.CountEvidence && state.VisitsRare(v, len(x.History) > 0 || x.Left != 0 || x.Unconfirmed != 0 || x.Added != 0 || x.Surplus != nil || len(x.Taken) > 0 || x.Alerted != 0 || x.Overdrawn != 0 || len(x.Excused) > 0) {
 			state.VisitStructs(v, "history", &x.History)
 			v.Int("left", &x.Left)
 			v.Int("unconfirmed", &x.Unconfirmed)
 			v.Int("added", &x.Added)
+			state.VisitOptional(v, "surplus", &x.Surplus)
 		}
 		if v.Level() >= feature.ExitEvidence && state.VisitsRare(v, len(x.Taken) > 0 || x.Alerted != 0 || x.Overdrawn != 0 || len(x.Excused) > 0) {
 			state.VisitStructs(v, "taken", &x.Taken)

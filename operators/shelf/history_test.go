@@ -47,6 +47,55 @@ func TestDeliveriesCountedBeforeTheirReceiptsAreBookedOnce(t *testing.T) {
 	}
 }
 
+func TestReceiptOfABookedSurplusIsNotPromisedTwice(t *testing.T) {
+	for _, c := range []struct {
+		book     int
+		receipts []int
+	}{{4, []int{10}}, {4, []int{5, 5}}, {4, []int{3}}, {60, []int{3}}} {
+		s := openCountedStore(t, 8, c.book)
+		for _, units := range c.receipts {
+			s.units[0] += units
+		}
+		for range 3 {
+			s.countDaily(readAll)
+		}
+		s.checkPromises(fmt.Sprintf("%+v, before the receipts", c))
+		for _, units := range c.receipts {
+			s.receiveUnits(units)
+			s.checkPromises(fmt.Sprintf("%+v, after a receipt", c))
+		}
+		for day := range 5 {
+			s.countDaily(readAll)
+			s.checkPromises(fmt.Sprintf("%+v, day %d after the receipts", c, day))
+		}
+	}
+}
+
+func TestNewDeliveryAfterABookedSurplusIsPromised(t *testing.T) {
+	for _, c := range []struct {
+		name          string
+		units, counts int
+		wait          state.Time
+	}{
+		{name: "of the same size, after one count", units: 5, counts: 1},
+		{name: "much larger", units: 12},
+		{name: "over a week later", units: 5, wait: 8 * state.Day},
+	} {
+		s := openCountedStore(t, 8, 20)
+		s.units[0] += 5
+		for range 2 {
+			s.countDaily(readAll)
+		}
+		s.stepClock(state.Minute + c.wait)
+		s.units[0] += c.units
+		s.receiveUnits(c.units)
+		for range c.counts {
+			s.countDaily(skipTag(1))
+		}
+		s.checkPromises(c.name)
+	}
+}
+
 func TestDailyDeliveriesDontHideABookThatIsTooLow(t *testing.T) {
 	s := openCountedStore(t, 8, 4)
 	s.units[0] += 2
