@@ -25,7 +25,6 @@ type Detector struct {
 	Weight   state.Decimal `v:"weight" since:"feature.ScanPauses"`   // above 0 for an entry, below 0 for an exit
 	Scans    int64         `v:"scans" since:"feature.ScanPauses"`    // that make up the weight for an entry
 	Lacking  int64         `v:"lacking" since:"feature.ScanPauses"`  // points until the stay is confirmed
-	Closed   state.Time    `v:"closed" since:"feature.ScanPauses"`   // set after a visit; see [Detector.closingTime]
 }
 
 // Stay is a visit, or its part in one zone. Until is 0 while it lasts.
@@ -74,13 +73,8 @@ func (m *Detector) consumeReadings(at *site, readings []Reading, through state.T
 	oldest := 0 // of the smoothing window
 	for i := firstReadingAt(readings, m.Last+1); i < len(readings) && readings[i].At <= through; {
 		now := readings[i].At
-		for m.Last != 0 && now > m.deadline(at) {
+		if m.Last != 0 && now > m.deadline(at) {
 			stays = m.expire(at, stays)
-		}
-		if m.Closed != 0 {
-			m.Last, m.Closed = now, at.extendClosing(m.Closed, &readings[i])
-			i++
-			continue
 		}
 		for i < len(readings) && readings[i].At == now {
 			i++
@@ -135,22 +129,18 @@ func (m *Detector) isPresent() bool { return m.State == stateInside || m.State =
 // isConfirmed reports whether the device is present, and is no passer-by.
 func (m *Detector) isConfirmed() bool { return m.isPresent() && m.Lacking == 0 }
 
-// expire ends the stay, if there is one, because the deadline has passed. After the closing time it
-// forgets everything, so that later readings have the same effect whether or not the track was deleted meanwhile.
+// expire ends the stay, if there is one, because the deadline has passed. It forgets everything, so that later
+// readings have the same effect whether or not the track was deleted meanwhile.
 func (m *Detector) expire(at *site, stays []Stay) []Stay {
-	closed, next := m.closingTime(at), Detector{}
-	if closed > m.deadline(at) {
-		next = Detector{Last: m.Last, Closed: closed}
-	}
 	if m.isPresent() {
 		if m.isConfirmed() {
 			stays = m.leaveZone(m.lastNear(), stays)
 		}
 		stays = append(stays, Stay{
-			From: m.Entered, Until: m.lastNear(), Last: m.Last, Closed: closed, Passed: m.Lacking > 0,
+			From: m.Entered, Until: m.lastNear(), Last: m.Last, Closed: m.deadline(at), Passed: m.Lacking > 0,
 		})
 	}
-	*m = next
+	*m = Detector{}
 	return stays
 }
 

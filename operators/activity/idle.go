@@ -35,10 +35,6 @@ func (tx *txn) closeTrack(row string, t *Track) (wait state.Time) {
 	if t.Announced != 0 {
 		tx.withdrawArrival(t)
 	}
-	if m.Closed != 0 {
-		tx.o.tracks.Set(c, row, *t)
-		return tx.closeTrack(row, t)
-	}
 	tx.o.tracks.Delete(c, row)
 	return 0
 }

@@ -58,29 +58,8 @@ func (m *Detector) lastNear() state.Time {
 	return m.Last
 }
 
-// closingTime returns the last event time at which a reading belongs to what the detector has seen. A signal that stops
-// without fading may be that of a phone that now scans in the background. The visit's end can't wait for that scan, but
-// the scan must not begin a second visit.
-func (m *Detector) closingTime(at *site) state.Time {
-	if m.State == stateInside && m.isConfirmed() && at.maxSilence != districtSilence {
-		return m.Last + backgroundSilence
-	}
-	return m.deadline(at)
-}
-
-// extendClosing returns the closing time of a visit that has ended, after a reading that still belongs to the visit.
-func (p *site) extendClosing(closed state.Time, r *Reading) state.Time {
-	if p.scaledStrength(r) < state.One {
-		return closed
-	}
-	return max(closed, r.At+backgroundSilence)
-}
-
-// deadline returns the event time after which silence ends what the detector has seen.
+// deadline returns the last event time at which a reading continues what the detector has seen.
 func (m *Detector) deadline(at *site) state.Time {
-	if m.Closed != 0 {
-		return m.Closed
-	}
 	near := m.lastNear()
 	if m.mayScanInBackground(at) {
 		return near + backgroundSilence

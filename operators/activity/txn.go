@@ -106,9 +106,6 @@ func (tx *txn) isNearKnownStay(row string, t *Track, at, silence state.Time) boo
 		return true
 	}
 	past, _ := tx.o.stays.Get(tx.c, row)
-	if n := len(past.Stays); t.Detector.Closed != 0 && n > 0 && at >= past.Stays[n-1].From {
-		return true
-	}
 	return slices.ContainsFunc(past.Stays, func(s Stay) bool {
 		if s.Passed { // a strong reading after it could have made it a visit
 			return at >= s.From-smoothingWindow && at <= s.Last
@@ -135,8 +132,12 @@ func (tx *txn) absorbReading(row string, t *Track, r *Reading) bool {
 		return false
 	}
 	operators.CountForgotten(tx.c, "late_beacon_pings", 1)
-	closed := t.newSite(nil, tx.c.Level()).extendClosing(past.Stays[i].Closed, r)
-	if closed > past.Stays[i].Closed {
+	at := t.newSite(nil, tx.c.Level())
+	silence := at.maxSilence
+	if s := &past.Stays[i]; s.Last-s.From <= briefScan {
+		silence = max(silence, backgroundSilence)
+	}
+	if closed := r.At + silence; at.scaledStrength(r) >= state.One && closed > past.Stays[i].Closed {
 		stays := slices.Clone(past.Stays)
 		stays[i].Closed = closed
 		tx.o.stays.Set(tx.c, row, Stays{Stays: stays})

@@ -265,20 +265,19 @@ func (x *Detector) Visit(v state.Visitor) {
 		e.End(e.Fields(9).Int(x.State).Int(int64(x.Since)).Int(x.Hits).Int(int64(x.Entered)).Int(int64(x.Began)).Int(int64(x.Last)).String(x.Zone).Int(int64(x.Moved)).
 			Structs(e, len(x.Scores), func(i int) state.Visitable { return &x.Scores[i] }))
 		if e.Level() >= feature.ScanPauses {
-			e.End(e.Fields(7).Int(int64(x.Measured)).Int(int64(x.Pause)).Int(int64(x.Settles)).Int(int64(x.Weight)).Int(x.Scans).Int(x.Lacking).Int(int64(x.Closed)))
+			e.End(e.Fields(6).Int(int64(x.Measured)).Int(int64(x.Pause)).Int(int64(x.Settles)).Int(int64(x.Weight)).Int(x.Scans).Int(x.Lacking))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).Int(&x.State).Int((*int64)(&x.Since)).Int(&x.Hits).Int((*int64)(&x.Entered)).Int((*int64)(&x.Began)).Int((*int64)(&x.Last)).String(&x.Zone).
 			Int((*int64)(&x.Moved))
 		state.VisitStructs(v, "scores", &x.Scores)
 		if d.Level() >= feature.ScanPauses {
-			d.Fields(7).Int((*int64)(&x.Measured)).Int((*int64)(&x.Pause)).Int((*int64)(&x.Settles)).Int((*int64)(&x.Weight)).Int(&x.Scans).Int(&x.Lacking).
-				Int((*int64)(&x.Closed))
+			d.Fields(6).Int((*int64)(&x.Measured)).Int((*int64)(&x.Pause)).Int((*int64)(&x.Settles)).Int((*int64)(&x.Weight)).Int(&x.Scans).Int(&x.Lacking)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(73+len(x.Zone)).AddStructs(len(x.Scores), func(i int) state.Visitable { return &x.Scores[i] })
 		if b.Level() >= feature.ScanPauses {
-			b.Add(63)
+			b.Add(54)
 		}
 	} else {
 		v.Int("state", &x.State)
@@ -297,7 +296,6 @@ func (x *Detector) Visit(v state.Visitor) {
 			v.Decimal("weight", &x.Weight)
 			v.Int("scans", &x.Scans)
 			v.Int("lacking", &x.Lacking)
-			v.Time("closed", &x.Closed)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // All sides of a split keep the withdrawals of consent. A withdrawal that is older than a split may arrive after it.
-// The links no longer show who was one customer then, so every member of a divided customer notes the split's time.
+// The links no longer show who was one customer then, so every member of a divided customer notes the split.
 // Members of one home with the same note were one customer until that time.
 //
 // Members with a note stay in one home even if no link connects them any more. That happens after a split of one rule,
@@ -19,7 +19,12 @@ import (
 
 // PastSplit is a split that has divided a customer.
 type PastSplit struct {
-	Time state.Time `v:"time"`
+	Time     state.Time `v:"time"`
+	Customer uint64     `v:"customer"` // a hash of the divided customer's id, because splits may have the same time
+}
+
+func newPastSplit(at state.Time, customer string) PastSplit {
+	return PastSplit{Time: at, Customer: event.HashContent([]int64{int64(at)}, customer)}
 }
 
 // maxPastSplits bounds [Member.Splits].
@@ -45,14 +50,14 @@ func (cg *consentGuard) noteSplits(s *regrouping) {
 	for i := range s.residents {
 		r := &s.residents[i]
 		at := splitAt[r.formerID]
-		if at == 0 || !isDivided[r.formerID] || slices.Contains(r.Splits, PastSplit{at}) {
+		if at == 0 || !isDivided[r.formerID] || r.hasSplitAt(at) {
 			continue
 		}
-		r.Splits = r.insertSplit(at) // the regrouping goes on to decide who stays in the home
+		r.Splits = r.insertSplit(newPastSplit(at, r.formerID)) // the regrouping goes on to decide who stays in the home
 		if cg.large != nil {
-			cg.backlog.planTask(Task{Kind: taskNoteSplit, Key: r.key, Number: int64(at)})
+			cg.backlog.planTask(Task{Kind: taskNoteSplit, Key: r.key, Customer: r.formerID, Number: int64(at)})
 		} else {
-			cg.noteSplit(r.key, at)
+			cg.noteSplit(r.key, newPastSplit(at, r.formerID))
 		}
 	}
 }
@@ -61,7 +66,7 @@ func (cg *consentGuard) noteSplits(s *regrouping) {
 // pass of a large home can apply several splits. The latest then counts, which errs towards opting out.
 func (s *regrouping) findNewSplits() (splitAt map[string]state.Time) {
 	addSplit := func(r *resident, at state.Time) {
-		if r == nil || at == 0 || slices.Contains(r.Splits, PastSplit{at}) {
+		if r == nil || at == 0 || r.hasSplitAt(at) {
 			return
 		}
 		if splitAt == nil {
@@ -88,6 +93,25 @@ func (ro *roster) noteUnlinking(key string, at state.Time) {
 		m.UnlinkedAt = at
 		ro.members.Set(ro.c, key, m)
 	}
+}
+
+// endUnlinkings clears [Member.UnlinkedAt] once a regrouping has shown whom the split divides.
+func (cg *consentGuard) endUnlinkings(s *regrouping) {
+	for i := range s.residents {
+		switch r := &s.residents[i]; {
+		case r.UnlinkedAt == 0 || s.customerOf[r.key] == "":
+		case cg.large != nil:
+			cg.backlog.planTask(Task{Kind: taskEndUnlinking, Key: r.key})
+		default:
+			cg.endUnlinking(r.key)
+		}
+	}
+}
+
+func (cg *consentGuard) endUnlinking(key string) {
+	m, _ := cg.roster.members.Get(cg.c, key)
+	m.UnlinkedAt = 0
+	cg.roster.members.Set(cg.c, key, m)
 }
 
 // listTies returns links that keep the members with past splits in one home, or nil. These links are never stored, and
@@ -127,9 +151,9 @@ func (ro *roster) listMovers(key string) []string {
 	return findConnected(key, append(ro.allLinks(), listTies(ro.c.Key(), residents)...), asMembers(residents))
 }
 
-func (cg *consentGuard) noteSplit(key string, at state.Time) {
+func (cg *consentGuard) noteSplit(key string, split PastSplit) {
 	m, _ := cg.roster.members.Get(cg.c, key)
-	m.Splits = m.insertSplit(at)
+	m.Splits = m.insertSplit(split)
 	if len(m.Splits) > maxPastSplits {
 		m.Splits = m.Splits[1:]
 		operators.CountForgotten(cg.c, "past_splits", 1)
@@ -138,8 +162,12 @@ func (cg *consentGuard) noteSplit(key string, at state.Time) {
 }
 
 // insertSplit returns a copy of the member's splits with one more.
-func (m *Member) insertSplit(at state.Time) []PastSplit {
-	return slices.Insert(slices.Clone(m.Splits), m.countSplitsUntil(at), PastSplit{at})
+func (m *Member) insertSplit(split PastSplit) []PastSplit {
+	return slices.Insert(slices.Clone(m.Splits), m.countSplitsUntil(split.Time), split)
+}
+
+func (m *Member) hasSplitAt(t state.Time) bool {
+	return slices.ContainsFunc(m.Splits, func(s PastSplit) bool { return s.Time == t })
 }
 
 func (m *Member) countSplitsUntil(t state.Time) (n int) {

@@ -43,7 +43,7 @@ type Member struct {
 	WasSplitOff bool `v:"was_split_off" since:"feature.Subjects" rare:"true"`
 	// Splits are those that have divided the member's customer, the oldest first.
 	Splits []PastSplit `v:"splits" since:"feature.Subjects" rare:"true"`
-	// UnlinkedAt is the time of the latest split that has withdrawn a link of the member, and left no link in its place.
+	// UnlinkedAt is the time of a split that has withdrawn a link of the member, until the next regrouping.
 	UnlinkedAt state.Time `v:"unlinked_at" since:"feature.Subjects" rare:"true"`
 
 	Retention *Retention `v:"retention" since:"feature.Retention" rare:"true"`
@@ -57,7 +57,7 @@ func (m *Member) MostBytes() int {
 		n += 40 + len(a.Last.Staff) + len(a.Exclusive.Staff)
 	}
 	if m.IsFirstIndirect || m.ContestedSince != 0 || m.LacksRetailerEvent || m.WasSplitOff || len(m.Splits) > 0 {
-		n += 30 + 12*len(m.Splits)
+		n += 30 + 24*len(m.Splits)
 	}
 	if m.UnlinkedAt != 0 {
 		n += 12

@@ -37,6 +37,7 @@ func (pt *partitioner) partitionHome(because *event.LinkEvidence) {
 	if mayDivide {
 		pt.guard.noteSplits(s)
 	}
+	pt.guard.endUnlinkings(s)
 	hasConsents := pt.guard.isNeeded(s.residents)
 	if hasConsents && mayDivide {
 		pt.guard.keepWithdrawals(s, identity.Components(s.links, asMembers(s.residents)))

@@ -44,6 +44,7 @@ func (pp *passPlanner) planPass(key string, meeting *event.HomeMerge) {
 	customers, refused := identity.Partition(s.links, all, s.guards)
 	s.setCustomers(customers)
 	pp.guard.noteSplits(s)
+	pp.guard.endUnlinkings(s)
 	connected := identity.Components(s.links, all)
 	parts, leaving := s.joinTiedParts(pp.c.Key(), connected), map[string]string{} // new home by key
 	for _, p := range parts {

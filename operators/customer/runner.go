@@ -45,7 +45,9 @@ func (tr *taskRunner) runTask(t *Task) (done bool) {
 	case taskCopyWithdrawals:
 		tr.guard.copyWithdrawals(t.Key, t.Other)
 	case taskNoteSplit:
-		tr.guard.noteSplit(t.Key, state.Time(t.Number))
+		tr.guard.noteSplit(t.Key, newPastSplit(state.Time(t.Number), t.Customer))
+	case taskEndUnlinking:
+		tr.guard.endUnlinking(t.Key)
 	case taskReviewConsents:
 		tr.guard.reviewConsents(t.Key)
 	case taskExpire:

@@ -70,6 +70,7 @@ const (
 	taskReassign
 	taskExpire
 	taskNoteSplit
+	taskEndUnlinking
 )
 
 // mostBytes estimates a task's stored size; rows leave room for twice that.

@@ -397,13 +397,14 @@ func (x *Large) Visit(v state.Visitor) {
 
 func (x *PastSplit) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Int(int64(x.Time)))
+		e.End(e.Fields(2).Int(int64(x.Time)).Uint(x.Customer))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Int((*int64)(&x.Time))
+		d.Fields(2).Int((*int64)(&x.Time)).Uint(&x.Customer)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(9)
+		b.Add(18)
 	} else {
 		v.Time("time", &x.Time)
+		v.Uint("customer", &x.Customer)
 	}
 }
 

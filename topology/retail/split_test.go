@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/state"
 )
 
 func (s *subjectShop) splitByRule(rule, who string) {
@@ -15,6 +16,13 @@ func (s *subjectShop) splitByRule(rule, who string) {
 
 func (s *subjectShop) linkByRule(rule, who string) {
 	s.send("identity.linked", &event.IdentityLinked{Identifiers: parseIdentifiers(who), Rule: rule})
+}
+
+func (s *subjectShop) shareStoreNumber() {
+	for i := range 20 {
+		s.link(fmt.Sprint("email:stranger", i, " phone:store"))
+	}
+	s.expectCustomer("phone:store", "")
 }
 
 func TestSplitByRuleSeparatesOrAlerts(t *testing.T) {
@@ -63,12 +71,6 @@ func TestLargeSplitReportsWhomItLeavesTogether(t *testing.T) {
 }
 
 func TestLateWithdrawalCrossesSplitThatLeavesNoLink(t *testing.T) {
-	shareNumber := func(s *subjectShop) {
-		for i := range 20 {
-			s.link(fmt.Sprint("email:stranger", i, " phone:store"))
-		}
-		s.expectCustomer("phone:store", "")
-	}
 	divisions := []struct {
 		name   string
 		divide func(s *subjectShop)
@@ -81,7 +83,7 @@ func TestLateWithdrawalCrossesSplitThatLeavesNoLink(t *testing.T) {
 		}},
 		{"an identifier of the split becomes shared", func(s *subjectShop) {
 			s.split("email:bob phone:store")
-			shareNumber(s)
+			s.shareStoreNumber()
 		}},
 		{"an identifier of the split is erased with its side", func(s *subjectShop) {
 			s.splitByRule("crm", "email:bob phone:store")
@@ -132,5 +134,52 @@ func TestLateWithdrawalStopsAtRuleSplitThatDividedNobody(t *testing.T) {
 		s.withdrawAt("email:bob", beforeSplit)
 		s.expectMarketing("email:bob", false)
 		s.expectMarketing("email:ann", true)
+	})
+}
+
+func TestLateWithdrawalCrossesOnlyItsOwnSplits(t *testing.T) {
+	splitAt := func(s *subjectShop, who string, at state.Time) {
+		split := &event.IdentitySplit{Identifiers: parseIdentifiers(who), Rule: "crm"}
+		s.readEffects(s.Rig.Tell("identity.split", split, operatortest.Envelope{Time: at}))
+		s.tellAll("clock +1s")
+	}
+	inSubjectShops(t, "two splits of one time, whose sides meet later", func(s *subjectShop) {
+		s.linkByRule("crm", "email:ann email:bob")
+		s.linkByRule("crm", "email:cleo email:dan")
+		s.consent("email:bob", true)
+		s.consent("email:cleo", true)
+		at := s.Now()
+		splitAt(s, "email:ann email:bob", at)
+		splitAt(s, "email:cleo email:dan", at)
+		s.logIn("account:bob email:bob cookie:laptop")
+		s.logIn("account:cleo email:cleo cookie:laptop")
+		s.withdrawAt("email:ann", at-1)
+		s.expectMarketing("email:bob", false)
+		s.expectMarketing("email:cleo", true)
+	})
+	inSubjectShops(t, "a split that divided nobody, and a later division", func(s *subjectShop) {
+		s.consent("email:bob", true)
+		s.linkByRule("crm", "email:ann loyalty:ann")
+		s.linkByRule("pos", "email:ann crm:ann")
+		s.linkByRule("pos", "loyalty:ann crm:ann")
+		beforeSplit := s.Now() - 1
+		s.splitByRule("crm", "email:ann loyalty:ann")
+		s.link("email:ann phone:store")
+		s.link("email:bob phone:store")
+		s.shareStoreNumber()
+		s.withdrawAt("email:ann", beforeSplit)
+		s.expectMarketing("email:bob", true)
+	})
+	inSubjectShops(t, "an older split that arrives second", func(s *subjectShop) {
+		s.consent("email:cleo", true)
+		s.linkByRule("crm", "account:ann phone:ann")
+		linked := s.Now()
+		s.tellAll("clock +1m")
+		s.splitByRule("crm", "account:ann phone:ann")
+		link := &event.IdentityLinked{Identifiers: parseIdentifiers("account:ann email:cleo"), Rule: "crm"}
+		s.readEffects(s.Rig.Tell("identity.linked", link, operatortest.Envelope{Time: linked}))
+		splitAt(s, "account:ann email:cleo", linked+20*state.Second)
+		s.withdrawAt("account:ann", linked+10*state.Second)
+		s.expectMarketing("email:cleo", false)
 	})
 }
