@@ -10,7 +10,7 @@ import (
 // zone. It takes readings in event-time order and returns stays; it touches no rows.
 type Detector struct {
 	State   int64      `v:"state"`
-	Since   state.Time `v:"since"`   // start of entering or leaving
+	Since   state.Time `v:"since"`   // start of entering or leaving; the last near reading in stateEnded
 	Hits    int64      `v:"hits"`    // readings while entering
 	Entered state.Time `v:"entered"` // start of the current visit, or of the scans that may begin one
 	Began   state.Time `v:"began"`   // first reading of the current scan
@@ -37,6 +37,10 @@ type Stay struct {
 	Last   state.Time `v:"last" since:"feature.ScanPauses"`   // newest reading of an ended visit
 	Closed state.Time `v:"closed" since:"feature.ScanPauses"` // readings up to this time would have extended it
 	Passed bool       `v:"passed" since:"feature.ScanPauses"` // it was a passer-by's, and does not count
+
+	// Scanned is set if the signal stopped without fading. It is the visit's last near reading, or that of the background
+	// scans after it. A stay with no other field only reports such scans.
+	Scanned state.Time `v:"scanned" since:"feature.ScanPauses"`
 }
 
 // Reading is the strongest signal of a beacon in one second, so a duplicate changes nothing.
@@ -56,6 +60,7 @@ const (
 	stateEntering
 	stateInside
 	stateLeaving
+	stateEnded // see background.go
 )
 
 const (
@@ -74,6 +79,13 @@ func (m *Detector) consumeReadings(at *site, readings []Reading, through state.T
 	for i := firstReadingAt(readings, m.Last+1); i < len(readings) && readings[i].At <= through; {
 		now := readings[i].At
 		if m.Last != 0 && now > m.deadline(at) {
+			stays = m.expire(at, stays)
+		}
+		if m.State == stateEnded {
+			if now <= m.deadline(at) && m.absorbScan(at, &readings[i]) {
+				i++
+				continue
+			}
 			stays = m.expire(at, stays)
 		}
 		for i < len(readings) && readings[i].At == now {
@@ -129,18 +141,26 @@ func (m *Detector) isPresent() bool { return m.State == stateInside || m.State =
 // isConfirmed reports whether the device is present, and is no passer-by.
 func (m *Detector) isConfirmed() bool { return m.isPresent() && m.Lacking == 0 }
 
-// expire ends the stay, if there is one, because the deadline has passed. It forgets everything, so that later
-// readings have the same effect whether or not the track was deleted meanwhile.
+// expire ends the stay, if there is one, because the deadline has passed. It keeps only what the stay also
+// has, so that later readings have the same effect whether or not the track was deleted meanwhile.
 func (m *Detector) expire(at *site, stays []Stay) []Stay {
+	var next Detector
+	if m.mayHaveGoneToBackground(at) {
+		next = awaitBackgroundScan(m.Last)
+	}
+	if m.State == stateEnded && m.Began != 0 {
+		stays = append(stays, Stay{Scanned: m.Since})
+	}
 	if m.isPresent() {
 		if m.isConfirmed() {
 			stays = m.leaveZone(m.lastNear(), stays)
 		}
 		stays = append(stays, Stay{
 			From: m.Entered, Until: m.lastNear(), Last: m.Last, Closed: m.deadline(at), Passed: m.Lacking > 0,
+			Scanned: next.Since,
 		})
 	}
-	*m = Detector{}
+	*m = next
 	return stays
 }
 

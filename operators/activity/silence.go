@@ -52,7 +52,7 @@ func (m *Detector) followScan(at *site, now state.Time) {
 
 // lastNear returns when the stay ends if the signal does not return.
 func (m *Detector) lastNear() state.Time {
-	if m.State == stateLeaving {
+	if m.State == stateLeaving || m.State == stateEnded {
 		return m.Since
 	}
 	return m.Last
@@ -61,7 +61,7 @@ func (m *Detector) lastNear() state.Time {
 // deadline returns the last event time at which a reading continues what the detector has seen.
 func (m *Detector) deadline(at *site) state.Time {
 	near := m.lastNear()
-	if m.mayScanInBackground(at) {
+	if m.State == stateEnded || m.mayScanInBackground(at) {
 		return near + backgroundSilence
 	}
 	if !m.isPresent() || near-m.Entered < learningTime {
@@ -115,7 +115,7 @@ func (t *Track) awaitUpload(c operators.Context, at *site) state.Time {
 	// Wait for all readings up to the deadline, if the end is then still known in time. Always wait for the next scan.
 	allReadings := min(deadline+delay, near+at.maxSilence+t.clockLag())
 	nextScan := min(near+m.Pause, sent) + delay
-	if m.mayScanInBackground(at) {
+	if m.State == stateEnded || m.mayScanInBackground(at) {
 		nextScan = deadline + delay
 	}
 	return max(0, max(allReadings, nextScan)+uploadSlack-c.LogTime())

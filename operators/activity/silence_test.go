@@ -138,7 +138,14 @@ func inScans(pings []pingAt) []pingAt {
 	return slices.DeleteFunc(pings, func(p pingAt) bool { return p.at%30 >= 10 })
 }
 
+// goToBackground scans for two minutes, and then briefly every five. dbm is the signal of the first brief scan.
+func goToBackground(dbm int) []pingAt {
+	return slices.Concat(every(1, 0, 130, -58),
+		every(1, 430, 439, dbm), every(1, 740, 749, -58), every(1, 1050, 1059, -58))
+}
+
 func TestSilenceAndUnknownStrengths(t *testing.T) {
+	const endedOnce = "[visit.started 0 at 2 visit.ended 0-130 at 325]"
 	join := slices.Concat[[]pingAt]
 	for _, c := range []struct {
 		name  string
@@ -162,6 +169,24 @@ func TestSilenceAndUnknownStrengths(t *testing.T) {
 		{"a scan of 10 s every five minutes",
 			join(every(1, 0, 9, -58), every(1, 310, 319, -58), every(1, 620, 629, -58)),
 			"[visit.started 0 at 2 visit.ended 0-629 at 972]"},
+		{"such scans after two minutes in the foreground", goToBackground(-58), endedOnce},
+		{"the same, with a weak scan", goToBackground(-73), endedOnce},
+		{"the same, with a scan of unknown strength", goToBackground(0), endedOnce},
+		{"the same, with a late scan",
+			join(goToBackground(-58), delayPings(60, every(1, 1360, 1369, -58))), endedOnce},
+		{"the same, with a scan sent again",
+			join(goToBackground(-58), delayPings(900, every(1, 1050, 1059, -58))), endedOnce},
+		{"the same, all sent again", join(goToBackground(-58), delayPings(3000, goToBackground(-58))), endedOnce},
+		{"the same, with a scan sent again during the next visit",
+			join(goToBackground(-58), every(1, 2000, 2400, -58), delayPings(1400, every(1, 740, 742, -58))),
+			"[visit.started 0 at 2 visit.ended 0-130 at 325 visit.started 2000 at 2002 visit.ended 2000-2400 at 2595]"},
+		{"the same, in one batch", batchPings(1060, goToBackground(-58)),
+			"[visit.started 0 at 1060 visit.ended 0-130 at 1060]"},
+		{"a long scan after five minutes is a return", join(every(1, 0, 130, -58), every(1, 430, 900, -58)),
+			"[visit.started 0 at 2 visit.ended 0-130 at 325 visit.started 443 at 445 visit.ended 443-900 at 1095]"},
+		{"walking out, and a brief scan after five minutes",
+			join(every(1, 0, 130, -58), every(1, 131, 170, -88), every(1, 470, 479, -58)),
+			"[visit.started 0 at 2 visit.ended 0-142 at 337 visit.started 470 at 472 visit.ended 470-479 at 822]"},
 		{"such scans, a minute late",
 			delayPings(60, join(every(1, 0, 9, -58), every(1, 310, 319, -58), every(1, 620, 629, -58))),
 			"[visit.started 0 at 62 visit.ended 0-629 at 1029]"},

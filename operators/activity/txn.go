@@ -48,7 +48,9 @@ func (tx *txn) recordReading(t *Track, b *knownBeacon, p *beaconPlace, rssi stat
 	if !known && tx.absorbReading(row, t, &r) {
 		return applied
 	}
-	if known && at <= t.Detector.Last {
+	if !known {
+		tx.resumeBackground(row, t, at)
+	} else if at <= t.Detector.Last {
 		return tx.classifyLate(row, t, &r)
 	}
 	wasIdle := !known || t.lastHeard() == t.Detector.Last // its timer may be minutes away
@@ -106,11 +108,14 @@ func (tx *txn) isNearKnownStay(row string, t *Track, at, silence state.Time) boo
 		return true
 	}
 	past, _ := tx.o.stays.Get(tx.c, row)
+	if n := len(past.Stays); t.Detector.State == stateEnded && n > 0 && at >= past.Stays[n-1].From {
+		return true
+	}
 	return slices.ContainsFunc(past.Stays, func(s Stay) bool {
 		if s.Passed { // a strong reading after it could have made it a visit
 			return at >= s.From-smoothingWindow && at <= s.Last
 		}
-		return at >= s.From-before && at <= s.Until+silence
+		return at >= s.From-before && at <= max(s.Until, s.Scanned)+silence
 	})
 }
 
@@ -119,7 +124,7 @@ func (tx *txn) isNearKnownStay(row string, t *Track, at, silence state.Time) boo
 func (tx *txn) isRepeatedReading(row string, at state.Time) bool {
 	past, _ := tx.o.stays.Get(tx.c, row)
 	return slices.ContainsFunc(past.Stays, func(s Stay) bool {
-		return at >= s.From && at <= max(s.Until-smoothingWindow, s.Last)
+		return at >= s.From && at <= max(s.Until-smoothingWindow, s.Last, s.Scanned)
 	})
 }
 
@@ -161,7 +166,7 @@ func (tx *txn) isRepeatedStay(t *Track, from, until state.Time) bool {
 			return beginsInside && until <= s.Last
 		}
 		// If a pass before the visit is sent again with it, the two seem to be one longer visit.
-		return (beginsInside || until >= s.From) && until <= s.Last
+		return (beginsInside || until >= s.From) && until <= max(s.Last, s.Scanned)
 	})
 }
 
@@ -170,6 +175,8 @@ func (tx *txn) emitStays(t *Track, stays []Stay) {
 	for i := range stays {
 		s := &stays[i]
 		switch {
+		case s.From == 0:
+			tx.storeScans(t, s.Scanned)
 		case tx.isRepeatedStay(t, s.From, max(s.From, s.Until)):
 		case s.InZone:
 			tx.emitZoneChange(t, s)

@@ -304,17 +304,17 @@ func (x *Stay) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Int(int64(x.From)).Int(int64(x.Until)).String(x.Zone).Bool(x.InZone))
 		if e.Level() >= feature.ScanPauses {
-			e.End(e.Fields(3).Int(int64(x.Last)).Int(int64(x.Closed)).Bool(x.Passed))
+			e.End(e.Fields(4).Int(int64(x.Last)).Int(int64(x.Closed)).Bool(x.Passed).Int(int64(x.Scanned)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).String(&x.Zone).Bool(&x.InZone)
 		if d.Level() >= feature.ScanPauses {
-			d.Fields(3).Int((*int64)(&x.Last)).Int((*int64)(&x.Closed)).Bool(&x.Passed)
+			d.Fields(4).Int((*int64)(&x.Last)).Int((*int64)(&x.Closed)).Bool(&x.Passed).Int((*int64)(&x.Scanned))
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(24 + len(x.Zone))
 		if b.Level() >= feature.ScanPauses {
-			b.Add(19)
+			b.Add(28)
 		}
 	} else {
 		v.Time("from", &x.From)
@@ -325,6 +325,7 @@ func (x *Stay) Visit(v state.Visitor) {
 			v.Time("last", &x.Last)
 			v.Time("closed", &x.Closed)
 			v.Bool("passed", &x.Passed)
+			v.Time("scanned", &x.Scanned)
 		}
 	}
 }

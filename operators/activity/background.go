@@ -1,0 +1,66 @@
+package activity
+
+import (
+	"slices"
+
+	"anabranch.dev/state"
+)
+
+// A signal that stops without fading may be that of a phone that has gone into the background, and now scans every five
+// minutes. The end of its visit can't wait for that scan. So the visit ends, and the detector enters stateEnded, in
+// which brief scans at that rhythm begin no second visit. Any other reading ends the state.
+
+// mayHaveGoneToBackground reports whether the signal of a visit has stopped without fading.
+func (m *Detector) mayHaveGoneToBackground(at *site) bool {
+	return m.State == stateInside && m.isConfirmed() && at.maxSilence != districtSilence
+}
+
+// awaitBackgroundScan returns the detector after a visit whose phone was last near at a time.
+func awaitBackgroundScan(near state.Time) Detector {
+	return Detector{State: stateEnded, Since: near, Last: near}
+}
+
+// absorbScan reports whether a reading in stateEnded is part of a background scan.
+func (m *Detector) absorbScan(at *site, r *Reading) bool {
+	switch {
+	case m.Began != 0 && r.At-m.Began <= briefScan:
+	case r.At-m.Since > maxSilence:
+		m.Began = r.At
+	default:
+		return false
+	}
+	m.Last = r.At
+	if isUnknown(*r) || at.scaledStrength(r) >= 0 {
+		m.Since = r.At
+	}
+	return true
+}
+
+// resumeBackground prepares a new track for a reading that may be a background scan of the last visit. The track of that
+// visit was deleted when it ended.
+func (tx *txn) resumeBackground(row string, t *Track, at state.Time) {
+	past, _ := tx.o.stays.Get(tx.c, row)
+	if n := len(past.Stays); n > 0 {
+		near := past.Stays[n-1].Scanned
+		if near != 0 && at > near && at <= near+backgroundSilence+maxDisorder {
+			t.Detector = awaitBackgroundScan(near)
+		}
+	}
+}
+
+// storeScans extends the visit that background scans have followed until a time.
+func (tx *txn) storeScans(t *Track, until state.Time) {
+	row := placeRow(t.District, t.Place)
+	past, _ := tx.o.stays.Get(tx.c, row)
+	for i, s := range slices.Backward(past.Stays) {
+		if s.From > until {
+			continue
+		}
+		if s.Scanned != 0 && s.Scanned < until {
+			stays := slices.Clone(past.Stays)
+			stays[i].Scanned = until
+			tx.o.stays.Set(tx.c, row, Stays{Stays: stays})
+		}
+		return
+	}
+}
