@@ -60,9 +60,7 @@ func (v *comparison) weighSession(e *event.ItemCounted) *event.ItemCompared {
 	for i := range parts {
 		p := &parts[i]
 		p.judged = p.judgeGap()
-		if lacked := min(0, p.believed); p.isFull {
-			p.Surplus = p.Surplus.followCount(lacked-p.read, max(0, lacked-p.judged))
-		}
+		p.Surplus = p.judgeDoubled(&e.Scope)
 		p.settleTaken(e)
 		gaps[i] = p.judged - p.lent
 		p.Unconfirmed = max(0, p.judged-p.counts[0].Gap)
@@ -246,9 +244,6 @@ func (v *comparison) bookSurplus(e *event.ItemCounted) (isBooked bool) {
 		if units < 0 || units >= max(1, deficit) { // a booking ends the whole deficit
 			v.bookGap(b, units-deficit, at, e.Scope.Session)
 			b.Added, isBooked = b.Added+units, true
-			if units > 0 {
-				b.Surplus = b.Surplus.addUnits(units, at)
-			}
 		}
 	}
 	return isBooked

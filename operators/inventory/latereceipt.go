@@ -1,8 +1,14 @@
 package inventory
 
-import "anabranch.dev/state"
+import (
+	"cmp"
 
-// Counts book a surplus that two of them have found. It may be a delivery whose receipt is days late, and that receipt
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/fixed"
+	"anabranch.dev/state"
+)
+
+// RFID may add a surplus to the book. That may be a delivery whose receipt is days late, and that receipt
 // then adds the same units again. Only a count can tell such a receipt from that of a new delivery. Until then, the
 // units that may be in the book twice are not promised.
 
@@ -12,21 +18,26 @@ type BookedSurplus struct {
 	Units   int64      `v:"units"`   // that a receipt may still repeat
 	Until   state.Time `v:"until"`   // a later receipt is that of a new delivery
 	Doubled int64      `v:"doubled"` // the units that a receipt may have repeated
+	Came    state.Time `v:"came"`    // the time of the last such receipt
 }
 
 // latestReceipt is how long after the booking of a surplus its receipt may be recorded.
 const latestReceipt = 7 * state.Day
 
-// addUnits takes a surplus that was booked at a time.
+// addUnits takes a correction that RFID has booked at a time. A negative one takes back a surplus.
 func (s *BookedSurplus) addUnits(units int64, at state.Time) *BookedSurplus {
-	next := &BookedSurplus{Units: units, Until: at + latestReceipt}
-	if s != nil {
-		next.Doubled = s.Doubled
+	if s == nil && units <= 0 {
+		return nil
 	}
-	if s != nil && at <= s.Until {
-		next.Units += s.Units
+	next := *cmp.Or(s, &BookedSurplus{})
+	if at > next.Until {
+		next.Units = 0
 	}
-	return next
+	next.Units = max(0, next.Units+units)
+	if units > 0 {
+		next.Until = at + latestReceipt
+	}
+	return &next
 }
 
 // followBook takes the units that came at a time, a correction of the book, and the units in the book afterwards.
@@ -37,23 +48,28 @@ func (s *BookedSurplus) followBook(came int64, at state.Time, correction, book i
 	next, unread := *s, max(1, came/5) // the counts may have missed some of the surplus
 	if came >= leastDelivery && came <= s.Units+unread && at <= s.Until {
 		repeated := min(came, s.Units)
-		next.Units, next.Doubled = s.Units-repeated, s.Doubled+repeated
+		next.Units, next.Doubled, next.Came = s.Units-repeated, s.Doubled+repeated, max(s.Came, at)
 	}
 	next.Doubled = clampUnits(next.Doubled+min(0, correction), 0, book)
 	return &next
 }
 
-// followCount takes the new shortfall of a full count, and the part of it that the count has proved. A shortfall of less
-// than half the doubled units consists of ordinary misses.
-func (s *BookedSurplus) followCount(short, proved int64) *BookedSurplus {
-	if s == nil {
-		return nil
+// judgeDoubled returns the surplus after a full count that began after the receipt. The units stay in doubt if the count
+// has missed at least half of them beyond its usual misses, but has not proved them missing.
+func (p *balanceCount) judgeDoubled(scope *event.CountScope) *BookedSurplus {
+	s := p.Surplus
+	if s == nil || s.Doubled == 0 || !p.isFull || scope.Started < s.Came {
+		return s
 	}
-	next := &BookedSurplus{Units: s.Units, Until: s.Until}
-	if 2*short >= s.Doubled {
-		next.Doubled = max(0, min(s.Doubled, short)-proved)
+	lacked := min(0, p.believed)
+	short, proved := lacked-p.read, max(0, lacked-p.judged)
+	usualMisses := fixed.MulDiv(p.book+lacked-s.Doubled, p.counts[0].MissRate, state.One)
+	next := *s
+	next.Doubled = max(0, min(s.Doubled, short)-proved)
+	if 2*(short-usualMisses) < s.Doubled {
+		next.Doubled = 0
 	}
-	return next
+	return &next
 }
 
 // countDoubled returns the units of a balance that may be in the book twice. They are neither among the missing ones nor

@@ -291,6 +291,9 @@ func (v *comparison) bookGap(b *Balance, units int64, at state.Time, document st
 		booked := sh.row.OnHand - before.OnHand
 		b.Gap -= booked
 		_, remaining := v.sumDeficit(b)
+		if v.tx.c.Level() >= feature.CountEvidence {
+			b.Surplus = b.Surplus.addUnits(booked+deficit-remaining, at)
+		}
 		b.History, deficit = pastCounts(b.History).afterBooking(0, booked+deficit-remaining), remaining
 		b.followTaken(0, 0, -booked)
 	}

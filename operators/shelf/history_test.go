@@ -71,6 +71,66 @@ func TestReceiptOfABookedSurplusIsNotPromisedTwice(t *testing.T) {
 	}
 }
 
+// openStoreWithSurplus has two counts book further units of item 0.
+func openStoreWithSurplus(t *testing.T, book, surplus int) *countedStore {
+	s := openCountedStore(t, 8, book)
+	s.units[0] += surplus
+	for range 2 {
+		s.countDaily(readAll)
+	}
+	return s
+}
+
+func TestCountDuringALateReceiptReleasesNothing(t *testing.T) {
+	s := openStoreWithSurplus(t, 4, 5)
+	s.startCount()
+	s.stepClock(state.Minute)
+	for item, units := range s.units {
+		s.sendReads(floors[s.floorOf(item)], makeReads(item, 1, units))
+	}
+	s.stepClock(10 * state.Minute)
+	s.receiveUnits(5)
+	s.stepClock(state.Minute)
+	s.endCount()
+	s.checkPromises("after the count")
+}
+
+func TestLateReceiptIsNotPromisedTwiceUnderAnyBooking(t *testing.T) {
+	for _, book := range []string{event.BookFullCounts, event.BookCounts, event.BookAlways} {
+		s := openCountedStore(t, 8, 4)
+		s.tellLines("policy book=" + book)
+		s.units[0] += 10
+		s.countDaily(readAll)
+		s.receiveUnits(10)
+		s.checkPromises(book)
+		s.countDaily(readAll)
+		s.checkPromises(book + ", after the next count")
+	}
+}
+
+func TestUsualMissesKeepNoDeliveryInDoubt(t *testing.T) {
+	s := openStoreWithSurplus(t, 200, 5)
+	s.units[0] += 5
+	s.receiveUnits(5)
+	for range 4 {
+		s.countDaily(s.readShare(95))
+	}
+	if slices.Contains(s.listWrongItems(), 0) {
+		t.Error("the delivery is still not promised after four counts")
+	}
+}
+
+func TestSurplusThatWasTakenBackDoubtsNoDelivery(t *testing.T) {
+	s := openStoreWithSurplus(t, 4, 10)
+	s.units[0] -= 10
+	for range 2 {
+		s.countDaily(readAll)
+	}
+	s.units[0] += 10
+	s.receiveUnits(10)
+	s.checkPromises("after the delivery")
+}
+
 func TestNewDeliveryAfterABookedSurplusIsPromised(t *testing.T) {
 	for _, c := range []struct {
 		name          string
@@ -81,11 +141,7 @@ func TestNewDeliveryAfterABookedSurplusIsPromised(t *testing.T) {
 		{name: "much larger", units: 12},
 		{name: "over a week later", units: 5, wait: 8 * state.Day},
 	} {
-		s := openCountedStore(t, 8, 20)
-		s.units[0] += 5
-		for range 2 {
-			s.countDaily(readAll)
-		}
+		s := openStoreWithSurplus(t, 20, 5)
 		s.stepClock(state.Minute + c.wait)
 		s.units[0] += c.units
 		s.receiveUnits(c.units)
