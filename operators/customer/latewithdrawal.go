@@ -39,18 +39,19 @@ func (cg *consentGuard) noteSplits(s *regrouping) {
 	if splitAt == nil {
 		return
 	}
-	someCustomer, isDivided := map[string]string{}, map[string]bool{} // by former customer
+	// A split of several identifiers divides a customer in stages, and only the first stage needs a note.
+	first, isDivided, lacksNote := map[string]*resident{}, map[string]bool{}, map[string]bool{} // by former customer
 	for i := range s.residents {
 		r := &s.residents[i]
-		if id, isSeen := someCustomer[r.formerID]; isSeen && id != s.customerOf[r.key] {
-			isDivided[r.formerID] = true
-		}
-		someCustomer[r.formerID] = s.customerOf[r.key]
+		first[r.formerID] = cmp.Or(first[r.formerID], r)
+		other := first[r.formerID]
+		isDivided[r.formerID] = isDivided[r.formerID] || s.customerOf[other.key] != s.customerOf[r.key]
+		lacksNote[r.formerID] = lacksNote[r.formerID] || !r.sharesSplit(&other.Member, splitAt[r.formerID])
 	}
 	for i := range s.residents {
 		r := &s.residents[i]
 		at := splitAt[r.formerID]
-		if at == 0 || !isDivided[r.formerID] || r.hasSplitAt(at) {
+		if at == 0 || !isDivided[r.formerID] || !lacksNote[r.formerID] {
 			continue
 		}
 		r.Splits = r.insertSplit(newPastSplit(at, r.formerID)) // the regrouping goes on to decide who stays in the home
@@ -66,7 +67,7 @@ func (cg *consentGuard) noteSplits(s *regrouping) {
 // pass of a large home can apply several splits. The latest then counts, which errs towards opting out.
 func (s *regrouping) findNewSplits() (splitAt map[string]state.Time) {
 	addSplit := func(r *resident, at state.Time) {
-		if r == nil || at == 0 || r.hasSplitAt(at) {
+		if at == 0 {
 			return
 		}
 		if splitAt == nil {
@@ -75,9 +76,14 @@ func (s *regrouping) findNewSplits() (splitAt map[string]state.Time) {
 		splitAt[r.formerID] = max(splitAt[r.formerID], at)
 	}
 	for i := range s.links {
-		if l := &s.links[i]; identity.KeepsApart(&l.Evidence) {
-			addSplit(s.byKey[l.A], l.Evidence.Time)
-			addSplit(s.byKey[l.B], l.Evidence.Time)
+		l := &s.links[i]
+		if !identity.KeepsApart(&l.Evidence) {
+			continue
+		}
+		for _, r := range [...]*resident{s.byKey[l.A], s.byKey[l.B]} {
+			if r != nil && !r.hasSplitAt(l.Evidence.Time) {
+				addSplit(r, l.Evidence.Time)
+			}
 		}
 	}
 	for i := range s.residents {
@@ -116,7 +122,8 @@ func (cg *consentGuard) endUnlinking(key string) {
 
 // listTies returns links that keep the members with past splits in one home, or nil. These links are never stored, and
 // join no customers. They include the member with the home's key, because a handover arrives in several messages: a
-// tied member must stay although the others have yet to come. An expired member must be alone to leave, so it is not tied.
+// tied member must stay although the others have yet to come. An expired member is not tied, because it must be alone
+// to leave.
 func listTies(home string, residents []resident) (ties []identity.Link) {
 	anchor := ""
 	for i := range residents {
@@ -161,9 +168,17 @@ func (cg *consentGuard) noteSplit(key string, split PastSplit) {
 	cg.roster.members.Set(cg.c, key, m)
 }
 
-// insertSplit returns a copy of the member's splits with one more.
+// insertSplit returns the member's splits with one more, and does not change them.
 func (m *Member) insertSplit(split PastSplit) []PastSplit {
+	if slices.Contains(m.Splits, split) {
+		return m.Splits
+	}
 	return slices.Insert(slices.Clone(m.Splits), m.countSplitsUntil(split.Time), split)
+}
+
+// sharesSplit reports whether two members have noted the same split of a time.
+func (m *Member) sharesSplit(other *Member, t state.Time) bool {
+	return slices.ContainsFunc(m.Splits, func(s PastSplit) bool { return s.Time == t && slices.Contains(other.Splits, s) })
 }
 
 func (m *Member) hasSplitAt(t state.Time) bool {

@@ -300,12 +300,17 @@ func (p *Partner) withdrawnUntil(rule string) (cut state.Time) {
 	return cut
 }
 
-// findSplitOfReported returns the time of the split that withdraws the evidence that the home has, or 0.
+// findSplitOfReported returns 0 unless a split withdraws the evidence that the home has. Otherwise it returns the time
+// until which any evidence held, because the split of another rule may be later and have arrived first.
 func (p *Partner) findSplitOfReported() state.Time {
 	if !p.isLinked() || p.withdrawnUntil(p.Reported.Rule) < p.Reported.Time {
 		return 0
 	}
-	return p.withdrawnUntil(p.Reported.Rule)
+	latest := p.withdrawnUntil(p.Reported.Rule)
+	for i := range p.Rules {
+		latest = max(latest, p.withdrawnUntil(p.Rules[i].First.Rule))
+	}
+	return latest
 }
 
 func sameEvidence(a, b *event.LinkEvidence) bool {

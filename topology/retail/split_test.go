@@ -170,6 +170,28 @@ func TestLateWithdrawalCrossesOnlyItsOwnSplits(t *testing.T) {
 		s.withdrawAt("email:ann", beforeSplit)
 		s.expectMarketing("email:bob", true)
 	})
+	inSubjectShops(t, "the splits of two rules, the older arriving second", func(s *subjectShop) {
+		s.consent("email:bob", true)
+		s.linkByRule("crm", "email:ann email:bob")
+		s.linkByRule("pos", "email:ann email:bob")
+		linked := s.Now()
+		s.tellAll("clock +1m")
+		s.splitByRule("pos", "email:ann email:bob")
+		splitAt(s, "email:ann email:bob", linked+10*state.Second)
+		s.withdrawAt("email:ann", linked+20*state.Second)
+		s.expectMarketing("email:bob", false)
+	})
+	inSubjectShops(t, "a second split of the same time", func(s *subjectShop) {
+		s.consent("email:cleo", true)
+		s.linkByRule("crm", "email:ann phone:ann")
+		at := s.Now()
+		splitAt(s, "email:ann phone:ann", at)
+		link := &event.IdentityLinked{Identifiers: parseIdentifiers("email:ann email:cleo"), Rule: "crm"}
+		s.readEffects(s.Rig.Tell("identity.linked", link, operatortest.Envelope{Time: at - 2}))
+		splitAt(s, "email:ann email:cleo", at)
+		s.withdrawAt("email:ann", at-1)
+		s.expectMarketing("email:cleo", false)
+	})
 	inSubjectShops(t, "an older split that arrives second", func(s *subjectShop) {
 		s.consent("email:cleo", true)
 		s.linkByRule("crm", "account:ann phone:ann")
