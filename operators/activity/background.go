@@ -30,11 +30,14 @@ func (m *Detector) absorbScan(at *site, r *Reading) bool {
 		return false
 	}
 	m.Last = r.At
-	if isUnknown(*r) || at.scaledStrength(r) >= 0 {
+	if at.isNear(r) {
 		m.Since = r.At
 	}
 	return true
 }
+
+// isNear reports whether a reading would keep a visit going.
+func (p *site) isNear(r *Reading) bool { return isUnknown(*r) || p.scaledStrength(r) >= 0 }
 
 // resumeBackground prepares a new track for a reading that may be a background scan of the last visit. The track of that
 // visit was deleted when it ended.

@@ -48,7 +48,7 @@ func (tx *txn) recordReading(t *Track, b *knownBeacon, p *beaconPlace, rssi stat
 	if !known && tx.absorbReading(row, t, &r) {
 		return applied
 	}
-	if !known {
+	if !known || t.Detector.Last == 0 && at < t.Readings[0].At { // a batch may begin with the newest
 		tx.resumeBackground(row, t, at)
 	} else if at <= t.Detector.Last {
 		return tx.classifyLate(row, t, &r)
@@ -146,6 +146,9 @@ func (tx *txn) absorbReading(row string, t *Track, r *Reading) bool {
 		stays := slices.Clone(past.Stays)
 		stays[i].Closed = closed
 		tx.o.stays.Set(tx.c, row, Stays{Stays: stays})
+	}
+	if at.isNear(r) {
+		tx.storeScans(t, r.At)
 	}
 	return true
 }
