@@ -18,6 +18,7 @@ type BookedSurplus struct {
 	Units   int64      `v:"units"`   // that a receipt may still repeat
 	Until   state.Time `v:"until"`   // a later receipt is that of a new delivery
 	Doubled int64      `v:"doubled"` // the units that a receipt may have repeated
+	Proved  int64      `v:"proved"`  // repeated units that a count has proved missing, and that are still in the book
 	Came    state.Time `v:"came"`    // the time of the last such receipt
 }
 
@@ -33,18 +34,25 @@ func (s *BookedSurplus) addUnits(units int64, at state.Time) *BookedSurplus {
 	if at > next.Until {
 		next.Units = 0
 	}
-	next.Units = max(0, next.Units+units)
+	repeated := clampUnits(-units, 0, next.Proved) // these end a receipt's repetition, and leave the surplus as it is
+	next.Units, next.Proved = max(0, next.Units+units+repeated), next.Proved-repeated
 	if units > 0 {
 		next.Until = at + latestReceipt
 	}
 	return &next
 }
 
-// followBook takes the units that came at a time, a correction of the book, and the units in the book afterwards.
-func (s *BookedSurplus) followBook(came int64, at state.Time, correction, book int64) *BookedSurplus {
-	if s == nil || s.Doubled == 0 && at > s.Until {
+// followBook takes a call's change of the book of some shelves, and the units in that book afterwards.
+func (s *BookedSurplus) followBook(shelves []*shelf, change, book int64) *BookedSurplus {
+	carried, at := int64(0), state.Time(0)
+	for _, sh := range shelves {
+		carried, at = carried+sh.carried, max(at, sh.carriedAt)
+	}
+	if s.Doubled == 0 && at > s.Until {
 		return nil
 	}
+	came := min(carried, change) // a receipt from before the booking does not change the book
+	correction := change - min(0, carried)
 	next, unread := *s, max(1, came/5) // the counts may have missed some of the surplus
 	if came >= leastDelivery && came <= s.Units+unread && at <= s.Until {
 		repeated := min(came, s.Units)
@@ -65,7 +73,7 @@ func (p *balanceCount) judgeDoubled(scope *event.CountScope) *BookedSurplus {
 	short, proved := lacked-p.read, max(0, lacked-p.judged)
 	usualMisses := fixed.MulDiv(p.book+lacked-s.Doubled, p.counts[0].MissRate, state.One)
 	next := *s
-	next.Doubled = max(0, min(s.Doubled, short)-proved)
+	next.Doubled, next.Proved = max(0, min(s.Doubled, short)-proved), s.Proved+min(s.Doubled, proved)
 	if 2*(short-usualMisses) < s.Doubled {
 		next.Doubled = 0
 	}

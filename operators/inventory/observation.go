@@ -315,7 +315,9 @@ func (v *comparison) carryForward(b *Balance) {
 	corrected := closeGap(gap, correction)
 	b.Gap = max(-now, corrected)
 	b.Overdrawn = min(b.Overdrawn+b.Gap-corrected, int64(len(b.Taken)))
-	b.Surplus = b.Surplus.followBook(came, cameAt, correction, now)
+	if b.Surplus != nil {
+		b.Surplus = b.Surplus.followBook(shelves, now-before, now)
+	}
 	if recounted {
 		b.Gap, b.Unconfirmed, b.Added, b.Surplus = 0, 0, 0, nil
 		b.Taken, b.Overdrawn = nil, 0

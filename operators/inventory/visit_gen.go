@@ -521,15 +521,16 @@ func (x *PendingCount) Visit(v state.Visitor) {
 
 func (x *BookedSurplus) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Int(x.Units).Int(int64(x.Until)).Int(x.Doubled).Int(int64(x.Came)))
+		e.End(e.Fields(5).Int(x.Units).Int(int64(x.Until)).Int(x.Doubled).Int(x.Proved).Int(int64(x.Came)))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(4).Int(&x.Units).Int((*int64)(&x.Until)).Int(&x.Doubled).Int((*int64)(&x.Came))
+		d.Fields(5).Int(&x.Units).Int((*int64)(&x.Until)).Int(&x.Doubled).Int(&x.Proved).Int((*int64)(&x.Came))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(36)
+		b.Add(45)
 	} else {
 		v.Int("units", &x.Units)
 		v.Time("until", &x.Until)
 		v.Int("doubled", &x.Doubled)
+		v.Int("proved", &x.Proved)
 		v.Time("came", &x.Came)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 )
 
@@ -79,6 +80,26 @@ func openStoreWithSurplus(t *testing.T, book, surplus int) *countedStore {
 		s.countDaily(readAll)
 	}
 	return s
+}
+
+func TestCountBetweenLateReceiptsKeepsTheRestInDoubt(t *testing.T) {
+	s := openStoreWithSurplus(t, 4, 10)
+	for range 2 {
+		s.receiveUnits(5)
+		s.checkPromises("after a receipt")
+		s.countDaily(readAll)
+		s.checkPromises("after a count")
+	}
+}
+
+func TestLateReceiptFromBeforeTheLastCountIsNotPromisedTwice(t *testing.T) {
+	s := openStoreWithSurplus(t, 4, 10)
+	recorded := s.Rig.Now() + state.Hour
+	s.countDaily(readAll)
+	receipt := &event.StockReceived{SKU: nameItem(0), Location: "M", Quantity: 10, Document: "late"}
+	_, err := s.Rig.Tell("stock.received", receipt, operatortest.Envelope{Time: recorded})
+	checkError(t, err)
+	s.checkPromises("after the receipt")
 }
 
 func TestCountDuringALateReceiptReleasesNothing(t *testing.T) {
