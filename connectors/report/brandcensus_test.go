@@ -195,7 +195,8 @@ func TestRecordsMeetMessagesInFlight(t *testing.T) {
 				kind, proof := []string{"identity.linked", "identity.split"}[n/4%2], []string{`,"authenticated":true`, ""}[n/4%2]
 				m.send(kind, `"identifiers":[%s,%s],"rule":"login"%s`, nameInMall(0, 0), nameInMall(0, 1), proof)
 				// A split keeps both sides in one home. A smaller key makes all their records move.
-				m.send("identity.linked", `"identifiers":[%s,{"type":"cookie","value":"-%d"}],"rule":"login"`, nameInMall(0, 0), 99-n)
+				m.send("identity.linked", `"identifiers":[%s,{"type":"cookie","value":"-%d"}],"rule":"login"`,
+					nameInMall(0, 0), 99-n)
 			} else {
 				m.send("product.viewed", `"customer":[%s],"channel":"own_online","sku":"Alder-0"`, nameInMall(0, random.IntN(2)))
 				views++
@@ -205,7 +206,8 @@ func TestRecordsMeetMessagesInFlight(t *testing.T) {
 		m.send("staff", `"staff":"lin","location":"bund","role":"guide","own":[%s]`, device)
 		deliver(1 << 20)
 		m.Slow(false)
-		m.send("product.viewed", `"customer":[%s],"channel":"own_online","sku":"Birch-0"`, device) // it leaves at its next event
+		// An employee's identifier leaves its customer at its next event.
+		m.send("product.viewed", `"customer":[%s],"channel":"own_online","sku":"Birch-0"`, device)
 		m.stepTo(m.Now() + state.Minute)
 		if homes := m.listKeys(stageOfHomes); !slices.Equal(homes, []string{"cookie:-59"}) {
 			t.Errorf("seed %d: the homes are %v; want only that of the smallest key", seed, homes)

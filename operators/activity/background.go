@@ -43,11 +43,12 @@ func (p *site) isNear(r *Reading) bool { return isUnknown(*r) || p.scaledStrengt
 // visit was deleted when it ended.
 func (tx *txn) resumeBackground(row string, t *Track, at state.Time) {
 	past, _ := tx.o.stays.Get(tx.c, row)
-	if n := len(past.Stays); n > 0 {
-		near := past.Stays[n-1].Scanned
-		if near != 0 && at > near && at <= near+backgroundSilence+maxDisorder {
-			t.Detector = awaitBackgroundScan(near)
-		}
+	if len(past.Stays) == 0 {
+		return
+	}
+	near := past.Stays[len(past.Stays)-1].Scanned
+	if near != 0 && at > near && at <= near+backgroundSilence+maxDisorder {
+		t.Detector = awaitBackgroundScan(near)
 	}
 }
 

@@ -12,20 +12,19 @@ import (
 // then adds the same units again. Only a count can tell such a receipt from that of a new delivery. Until then, the
 // units that may be in the book twice are not promised.
 
-// BookedSurplus follows a surplus after counts have booked it. It may be nil. Rows share it, so its methods return
-// a copy.
+// BookedSurplus follows a surplus after counts have booked it. Rows share it, so its methods return a copy.
 type BookedSurplus struct {
 	Units   int64      `v:"units"`   // that a receipt may still repeat
 	Until   state.Time `v:"until"`   // a later receipt is that of a new delivery
 	Doubled int64      `v:"doubled"` // the units that a receipt may have repeated
 	Proved  int64      `v:"proved"`  // repeated units that a count has proved missing, and that are still in the book
-	Came    state.Time `v:"came"`    // the time of the last such receipt
+	Came    state.Time `v:"came"`    // the time of the last receipt that may have repeated units
 }
 
 // latestReceipt is how long after the booking of a surplus its receipt may be recorded.
 const latestReceipt = 7 * state.Day
 
-// addUnits takes a correction that RFID has booked at a time. A negative one takes back a surplus.
+// addUnits takes a correction that RFID has booked at a time. A negative one takes back a surplus. s may be nil.
 func (s *BookedSurplus) addUnits(units int64, at state.Time) *BookedSurplus {
 	if s == nil && units <= 0 {
 		return nil
