@@ -284,15 +284,22 @@ const (
 // it.
 const (
 	ArchiveMarks    = 8 // the archive records upload progress in new objects instead of overwriting one object
+	CartLines       = 8 // a cart removal without a quantity removes the whole line
 	CountEvidence   = 8 // a tag that an RFID count misses is judged by the read rate and by earlier counts
+	CustomerZones   = 8 // a time zone in a customer's events decides their quiet hours
+	DeferredOffers  = 8 // quiet hours postpone an offer that is still valid afterwards
+	EarnedValue     = 8 // engagement alone earns no top tier, and crawlers and refunded purchases add no value
 	ExitEvidence    = 8 // an exit read is judged by its signal, the tag's history and the location's POS delay
 	LineRows        = 8 // a record with some of an order's lines leaves the other lines in place
 	PlainTexts      = 8 // some stored texts, such as the details of dead letters, have clearer wording
 	PurchaseSteps   = 8 // customers with many recent purchases are merged, split and erased in short steps
+	ResponseModels  = 8 // each action rule learns who responds, and offers explore with a recorded probability
 	Retention       = 8 // inactive customers expire after the retention periods of the identity policy
+	RisingDemand    = 8 // replenishment proposals follow demand that rises
 	ScanPauses      = 8 // a visit continues through the pauses in which a phone does not scan for beacons
 	SharedGTINs     = 8 // two products with the same GTIN raise an alert
 	SharedPositions = 8 // distinct changes at the same database log position are not treated as duplicates
+	StyleInterest   = 8 // interest in a style counts for the style's variants
 	Subjects        = 8 // activity, consent, traits and erasure apply only to the person whom an event is about
 	UnpausedWalks   = 8 // background scans of customers, products and counted items do not pause during a replay or backlog
 )
