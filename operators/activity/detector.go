@@ -23,7 +23,7 @@ type Detector struct {
 	Pause    state.Time    `v:"pause" since:"feature.ScanPauses"`    // longest time between two readings
 	Settles  state.Time    `v:"settles" since:"feature.ScanPauses"`  // the zone does not change earlier
 	Weight   state.Decimal `v:"weight" since:"feature.ScanPauses"`   // above 0 for an entry, below 0 for an exit
-	Scans    int64         `v:"scans" since:"feature.ScanPauses"`    // that make up the weight for an entry
+	Scans    int64         `v:"scans" since:"feature.ScanPauses"`    // that make up the weight for an entry, or that were near in stateEnded
 	Lacking  int64         `v:"lacking" since:"feature.ScanPauses"`  // points until the stay is confirmed
 }
 
@@ -39,8 +39,10 @@ type Stay struct {
 	Passed bool       `v:"passed" since:"feature.ScanPauses"` // it was a passer-by's, and does not count
 
 	// Scanned is set if the signal stopped without fading. It is the visit's last near reading, or that of the background
-	// scans after it. A stay with no other field only reports such scans.
+	// scans after it. A stay without From only reports such scans.
 	Scanned state.Time `v:"scanned" since:"feature.ScanPauses"`
+	Scans   int64      `v:"scans" since:"feature.ScanPauses" rare:"true"` // background scans that were near
+	Pause   state.Time `v:"pause" since:"feature.ScanPauses" rare:"true"` // the visit's longest, if Scanned is set
 }
 
 // Reading is the strongest signal of a beacon in one second, so a duplicate changes nothing.
@@ -146,10 +148,10 @@ func (m *Detector) isConfirmed() bool { return m.isPresent() && m.Lacking == 0 }
 func (m *Detector) expire(at *site, stays []Stay) []Stay {
 	var next Detector
 	if m.mayHaveGoneToBackground(at) {
-		next = awaitBackgroundScan(m.Last)
+		next = awaitBackgroundScan(m.Last, m.Pause)
 	}
 	if m.State == stateEnded && m.Began != 0 {
-		stays = append(stays, Stay{Scanned: m.Since})
+		stays = append(stays, Stay{Scanned: m.Since, Scans: m.Scans})
 	}
 	if m.isPresent() {
 		if m.isConfirmed() {
@@ -157,7 +159,7 @@ func (m *Detector) expire(at *site, stays []Stay) []Stay {
 		}
 		stays = append(stays, Stay{
 			From: m.Entered, Until: m.lastNear(), Last: m.Last, Closed: m.deadline(at), Passed: m.Lacking > 0,
-			Scanned: next.Since,
+			Scanned: next.Since, Pause: next.Pause,
 		})
 	}
 	*m = next

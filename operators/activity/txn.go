@@ -148,7 +148,7 @@ func (tx *txn) absorbReading(row string, t *Track, r *Reading) bool {
 		tx.o.stays.Set(tx.c, row, Stays{Stays: stays})
 	}
 	if at.isNear(r) {
-		tx.storeScans(t, r.At)
+		tx.storeScans(t, r.At, 0)
 	}
 	return true
 }
@@ -179,7 +179,7 @@ func (tx *txn) emitStays(t *Track, stays []Stay) {
 		s := &stays[i]
 		switch {
 		case s.From == 0:
-			tx.storeScans(t, s.Scanned)
+			tx.storeScans(t, s.Scanned, s.Scans)
 		case tx.isRepeatedStay(t, s.From, max(s.From, s.Until)):
 		case s.InZone:
 			tx.emitZoneChange(t, s)

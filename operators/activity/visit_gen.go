@@ -306,15 +306,24 @@ func (x *Stay) Visit(v state.Visitor) {
 		if e.Level() >= feature.ScanPauses {
 			e.End(e.Fields(4).Int(int64(x.Last)).Int(int64(x.Closed)).Bool(x.Passed).Int(int64(x.Scanned)))
 		}
+		if e.Level() >= feature.ScanPauses && (x.Scans != 0 || x.Pause != 0) {
+			e.End(e.Fields(2).Int(x.Scans).Int(int64(x.Pause)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).String(&x.Zone).Bool(&x.InZone)
 		if d.Level() >= feature.ScanPauses {
 			d.Fields(4).Int((*int64)(&x.Last)).Int((*int64)(&x.Closed)).Bool(&x.Passed).Int((*int64)(&x.Scanned))
 		}
+		if d.Level() >= feature.ScanPauses && d.VisitsRare(false) {
+			d.Fields(2).Int(&x.Scans).Int((*int64)(&x.Pause))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(24 + len(x.Zone))
 		if b.Level() >= feature.ScanPauses {
 			b.Add(28)
+		}
+		if b.Level() >= feature.ScanPauses && (x.Scans != 0 || x.Pause != 0) {
+			b.Add(18)
 		}
 	} else {
 		v.Time("from", &x.From)
@@ -326,6 +335,10 @@ func (x *Stay) Visit(v state.Visitor) {
 			v.Time("closed", &x.Closed)
 			v.Bool("passed", &x.Passed)
 			v.Time("scanned", &x.Scanned)
+		}
+		if v.Level() >= feature.ScanPauses && state.VisitsRare(v, x.Scans != 0 || x.Pause != 0) {
+			v.Int("scans", &x.Scans)
+			v.Time("pause", &x.Pause)
 		}
 	}
 }
