@@ -43,9 +43,9 @@ func (s *BookedSurplus) addUnits(units int64, at state.Time) *BookedSurplus {
 
 // followBook takes a call's change of the book of some shelves, and the units in that book afterwards.
 func (s *BookedSurplus) followBook(shelves []*shelf, change, book int64) *BookedSurplus {
-	carried, at := int64(0), state.Time(0)
+	carried, explained, at := int64(0), int64(0), state.Time(0)
 	for _, sh := range shelves {
-		carried, at = carried+sh.carried, max(at, sh.carriedAt)
+		carried, explained, at = carried+sh.carried, explained+sh.explained, max(at, sh.carriedAt)
 	}
 	if s.Doubled == 0 && at > s.Until {
 		return nil
@@ -57,7 +57,10 @@ func (s *BookedSurplus) followBook(shelves []*shelf, change, book int64) *Booked
 		repeated := min(came, s.Units)
 		next.Units, next.Doubled, next.Came = s.Units-repeated, s.Doubled+repeated, max(s.Came, at)
 	}
-	next.Doubled = clampUnits(next.Doubled+min(0, correction), 0, book)
+	// A receipt from before the booking is the surplus's own. No other receipt repeats those units, or has repeated them.
+	cleared := max(0, explained-next.Units)
+	next.Units = max(0, next.Units-explained)
+	next.Doubled = clampUnits(next.Doubled-cleared+min(0, correction), 0, book)
 	return &next
 }
 

@@ -102,6 +102,29 @@ func TestLateReceiptFromBeforeTheLastCountIsNotPromisedTwice(t *testing.T) {
 	s.checkPromises("after the receipt")
 }
 
+func TestBackdatedReceiptExplainsASurplus(t *testing.T) {
+	for _, isDeliveryFirst := range []bool{false, true} {
+		s := openCountedStore(t, 8, 4)
+		s.stepClock(state.Hour)
+		arrived := s.Rig.Now()
+		s.units[0] += 10
+		for range 2 {
+			s.countDaily(readAll)
+		}
+		s.units[0] += 10
+		if isDeliveryFirst {
+			s.receiveUnits(10)
+		}
+		receipt := &event.StockReceived{SKU: nameItem(0), Location: "M", Quantity: 10, Document: "late"}
+		_, err := s.Rig.Tell("stock.received", receipt, operatortest.Envelope{Time: arrived})
+		checkError(t, err)
+		if !isDeliveryFirst {
+			s.receiveUnits(10)
+		}
+		s.checkPromises(fmt.Sprint("new delivery first: ", isDeliveryFirst))
+	}
+}
+
 func TestCountDuringALateReceiptReleasesNothing(t *testing.T) {
 	s := openStoreWithSurplus(t, 4, 5)
 	s.startCount()
