@@ -15,6 +15,7 @@ type ActionTriggered struct {
 	Via      []string // aliases that forwarded it
 
 	Complaint *Complaint // of a service contact: the goods that it is about
+	Deferred  []string   // see [Reminder]
 
 	// Ranker, if set, fills the portrait's Interests, Bought, Brands and Tastes on demand, since most
 	// triggers never read them. The lists are stored, never the Ranker.
@@ -67,6 +68,9 @@ func (e *ActionTriggered) Visit(v state.Visitor) {
 	if v.Level() >= feature.Exchanges {
 		state.VisitOptional(v, "complaint", &e.Complaint)
 	}
+	if v.Level() >= feature.DeferredOffers {
+		state.VisitStrings(v, "deferred", &e.Deferred)
+	}
 }
 
 // Complaint is what a customer's history says about a service contact.
@@ -83,6 +87,9 @@ type Reminder struct {
 	Due     state.Time `v:"due"`    // log time
 	Awaits  string     `v:"awaits"` // SKU whose restocking fires it, until Due
 	Owned   bool       `v:"owned"`  // dropped if the purchase is returned
+
+	// Deferred lists the rules whose offers quiet hours have postponed. They compete again, and Rule is the first.
+	Deferred []string `v:"deferred" since:"feature.DeferredOffers" rare:"true"`
 }
 
 // ActionOffered ("action.offered") proposes a next best action for a customer, to an employee or directly to the
@@ -102,6 +109,9 @@ type ActionOffered struct {
 	// How many times the offer has escalated for lack of a response, from 0. Each escalation is a new record.
 	Level int64  `v:"level"`
 	Alert string `v:"alert"` // in an escalation, the `id` of the offer's first record; otherwise empty
+
+	// The probability with which this rule was chosen for the trigger; see docs/reference/features/actions.md#exploration.
+	Probability state.Decimal `v:"probability" since:"feature.ResponseModels" rare:"true"`
 }
 
 // Addressee is who should act: an employee, a role at a location, or the customer over a medium.
@@ -178,6 +188,8 @@ type ActionSuppressed struct {
 
 	// For the reason `held_out`, the customer's hold-out (control group).
 	HoldOut string `v:"hold_out" since:"feature.HoldOuts" rare:"true"`
+	// For the reason `quiet_hours`, when the rule will be evaluated again. Absent if the offer would have expired by then.
+	DeferredUntil state.Time `v:"deferred_until" since:"feature.DeferredOffers" rare:"true"`
 }
 
 // ActionWithdrawn ("action.withdrawn") withdraws an offer that has had no response.
@@ -318,4 +330,6 @@ type OffersEnded struct {
 	Consents []Consent `v:"consents"` // all consents, if they changed
 	Causes   []string  `v:"causes"`
 	Names    []string  `v:"names"` // aliases that forwarded it
+
+	Bought state.Time `v:"bought" since:"feature.ResponseModels" rare:"true"` // the purchase's event time
 }

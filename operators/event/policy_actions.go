@@ -29,6 +29,16 @@ type ActionPolicy struct {
 
 	// Up to 8 control groups that are excluded from marketing; see docs/reference/features/hold-outs.md.
 	HoldOuts []HoldOut `v:"hold_outs" since:"feature.HoldOuts" rare:"true"`
+
+	// How often a random marketing action is offered instead of the best one. If omitted, the active version's setting
+	// is kept. See docs/reference/features/actions.md#exploration.
+	Exploration *Exploration `v:"exploration" since:"feature.ResponseModels" rare:"true"`
+}
+
+// Exploration makes some offers at random, so that every rule keeps learning who responds to it.
+type Exploration struct {
+	// The share of triggers whose action is drawn evenly from the allowed marketing candidates; 0 to 1.
+	Share state.Decimal `v:"share"`
 }
 
 // ActionRule is one thing that may be done, and for whom.
@@ -56,7 +66,7 @@ type ActionRule struct {
 	// The delay before the action may be repeated within its `once` scope, up to 31 days; 0 means no repetition.
 	Again state.Time `v:"again_us"`
 	Valid state.Time `v:"valid_us"` // an offer's lifetime from its trigger or delayed evaluation; above 0, up to 7 days
-	// The initial probability that a customer accepts the offer, later learned from outcomes; 0 to 1.
+	// The initial probability that a customer accepts the offer, later learned from responses; 0 to 1.
 	Propensity state.Decimal `v:"propensity"`
 	Context    state.Decimal `v:"context"` // a priority factor: how relevant the action is to the situation; 0 to 1
 	Lever      state.Decimal `v:"lever"`   // a priority factor: how strongly the action influences the customer; 0 to 1

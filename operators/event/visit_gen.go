@@ -25,13 +25,22 @@ func (x *Complaint) Visit(v state.Visitor) {
 func (x *Reminder) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Rule).Struct(e, &x.Trigger).Strings(e, x.Causes).Int(int64(x.Due)).String(x.Awaits).Bool(x.Owned))
+		if e.Level() >= feature.DeferredOffers && (len(x.Deferred) > 0) {
+			e.End(e.Fields(1).Strings(e, x.Deferred))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Rule)
 		state.VisitStruct(v, "trigger", &x.Trigger)
 		state.VisitStrings(v, "causes", &x.Causes)
 		d.Fields(3).Int((*int64)(&x.Due)).String(&x.Awaits).Bool(&x.Owned)
+		if d.Level() >= feature.DeferredOffers && d.VisitsRare(false) {
+			state.VisitStrings(v, "deferred", &x.Deferred)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(30+len(x.Rule)+len(x.Awaits)).AddStruct(true, &x.Trigger).AddStrings(x.Causes)
+		if b.Level() >= feature.DeferredOffers && (len(x.Deferred) > 0) {
+			b.Add(5).AddStrings(x.Deferred)
+		}
 	} else {
 		v.String("rule", &x.Rule)
 		state.VisitStruct(v, "trigger", &x.Trigger)
@@ -39,6 +48,9 @@ func (x *Reminder) Visit(v state.Visitor) {
 		v.Time("due", &x.Due)
 		v.String("awaits", &x.Awaits)
 		v.Bool("owned", &x.Owned)
+		if v.Level() >= feature.DeferredOffers && state.VisitsRare(v, len(x.Deferred) > 0) {
+			state.VisitStrings(v, "deferred", &x.Deferred)
+		}
 	}
 }
 
@@ -46,6 +58,9 @@ func (x *ActionOffered) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(13).String(x.Customer).String(x.Action).Struct(e, &x.To).String(x.Trigger).String(x.Message).Struct(e, &x.Facts).Struct(e, &x.Score).
 			String(x.Rule).Struct(e, &x.Policy).Int(int64(x.Valid)).Strings(e, x.Causes).Int(x.Level).String(x.Alert))
+		if e.Level() >= feature.ResponseModels && (x.Probability != 0) {
+			e.End(e.Fields(1).Int(int64(x.Probability)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Customer).String(&x.Action)
 		state.VisitStruct(v, "to", &x.To)
@@ -57,9 +72,15 @@ func (x *ActionOffered) Visit(v state.Visitor) {
 		d.Fields(1).Int((*int64)(&x.Valid))
 		state.VisitStrings(v, "causes", &x.Causes)
 		d.Fields(2).Int(&x.Level).String(&x.Alert)
+		if d.Level() >= feature.ResponseModels && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Probability))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(73+len(x.Customer)+len(x.Action)+len(x.Trigger)+len(x.Message)+len(x.Rule)+len(x.Alert)).AddStruct(true, &x.To).AddStruct(true, &x.Facts).
 			AddStruct(true, &x.Score).AddStruct(true, &x.Policy).AddStrings(x.Causes)
+		if b.Level() >= feature.ResponseModels && (x.Probability != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.String("customer", &x.Customer)
 		v.String("action", &x.Action)
@@ -74,6 +95,9 @@ func (x *ActionOffered) Visit(v state.Visitor) {
 		state.VisitStrings(v, "causes", &x.Causes)
 		v.Int("level", &x.Level)
 		v.String("alert", &x.Alert)
+		if v.Level() >= feature.ResponseModels && state.VisitsRare(v, x.Probability != 0) {
+			v.Decimal("probability", &x.Probability)
+		}
 	}
 }
 
@@ -191,8 +215,11 @@ func (x *ActionScore) Visit(v state.Visitor) {
 func (x *ActionSuppressed) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Customer).String(x.Action).String(x.Trigger).String(x.Reason).String(x.Cap).String(x.Rule).Struct(e, &x.Policy).Strings(e, x.Causes))
-		if e.Level() >= feature.HoldOuts && (x.HoldOut != "") {
+		if e.Level() >= feature.HoldOuts && (x.HoldOut != "" || x.DeferredUntil != 0) {
 			e.End(e.Fields(1).String(x.HoldOut))
+		}
+		if e.Level() >= feature.DeferredOffers && (x.DeferredUntil != 0) {
+			e.End(e.Fields(1).Int(int64(x.DeferredUntil)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Customer).String(&x.Action).String(&x.Trigger).String(&x.Reason).String(&x.Cap).String(&x.Rule)
@@ -201,10 +228,16 @@ func (x *ActionSuppressed) Visit(v state.Visitor) {
 		if d.Level() >= feature.HoldOuts && d.VisitsRare(false) {
 			d.Fields(1).String(&x.HoldOut)
 		}
+		if d.Level() >= feature.DeferredOffers && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.DeferredUntil))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(40+len(x.Customer)+len(x.Action)+len(x.Trigger)+len(x.Reason)+len(x.Cap)+len(x.Rule)).AddStruct(true, &x.Policy).AddStrings(x.Causes)
-		if b.Level() >= feature.HoldOuts && (x.HoldOut != "") {
+		if b.Level() >= feature.HoldOuts && (x.HoldOut != "" || x.DeferredUntil != 0) {
 			b.Add(5 + len(x.HoldOut))
+		}
+		if b.Level() >= feature.DeferredOffers && (x.DeferredUntil != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.String("customer", &x.Customer)
@@ -215,8 +248,11 @@ func (x *ActionSuppressed) Visit(v state.Visitor) {
 		v.String("rule", &x.Rule)
 		state.VisitStruct(v, "policy", &x.Policy)
 		state.VisitStrings(v, "causes", &x.Causes)
-		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, x.HoldOut != "") {
+		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, x.HoldOut != "" || x.DeferredUntil != 0) {
 			v.String("hold_out", &x.HoldOut)
+		}
+		if v.Level() >= feature.DeferredOffers && state.VisitsRare(v, x.DeferredUntil != 0) {
+			v.Time("deferred_until", &x.DeferredUntil)
 		}
 	}
 }
@@ -473,6 +509,9 @@ func (x *OffersEnded) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Reason).Strings(e, x.SKUs).String(x.Case).Structs(e, len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }).
 			Strings(e, x.Causes).Strings(e, x.Names))
+		if e.Level() >= feature.ResponseModels && (x.Bought != 0) {
+			e.End(e.Fields(1).Int(int64(x.Bought)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Reason)
 		state.VisitStrings(v, "skus", &x.SKUs)
@@ -480,9 +519,15 @@ func (x *OffersEnded) Visit(v state.Visitor) {
 		state.VisitStructs(v, "consents", &x.Consents)
 		state.VisitStrings(v, "causes", &x.Causes)
 		state.VisitStrings(v, "names", &x.Names)
+		if d.Level() >= feature.ResponseModels && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Bought))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(30+len(x.Reason)+len(x.Case)).AddStrings(x.SKUs).AddStructs(len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }).AddStrings(x.Causes).
 			AddStrings(x.Names)
+		if b.Level() >= feature.ResponseModels && (x.Bought != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.String("reason", &x.Reason)
 		state.VisitStrings(v, "skus", &x.SKUs)
@@ -490,6 +535,9 @@ func (x *OffersEnded) Visit(v state.Visitor) {
 		state.VisitStructs(v, "consents", &x.Consents)
 		state.VisitStrings(v, "causes", &x.Causes)
 		state.VisitStrings(v, "names", &x.Names)
+		if v.Level() >= feature.ResponseModels && state.VisitsRare(v, x.Bought != 0) {
+			v.Time("bought", &x.Bought)
+		}
 	}
 }
 
@@ -5252,11 +5300,14 @@ func (x *ActionPolicy) Visit(v state.Visitor) {
 		e.End(e.Fields(10).Structs(e, len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).
 			Structs(e, len(x.Caps), func(i int) state.Visitable { return &x.Caps[i] }).String(x.QuietFrom).String(x.QuietUntil).String(x.Timezone).Int(int64(x.CoolDown)).
 			Int(int64(x.NewShare)).Int(int64(x.Nothing)).Int(int64(x.HalfValue)).Int(int64(x.Delivery)))
-		if e.Level() >= feature.DeliveryServices && (x.OpenStoresFirst || len(x.HoldOuts) > 0) {
+		if e.Level() >= feature.DeliveryServices && (x.OpenStoresFirst || len(x.HoldOuts) > 0 || x.Exploration != nil) {
 			e.End(e.Fields(1).Bool(x.OpenStoresFirst))
 		}
-		if e.Level() >= feature.HoldOuts && (len(x.HoldOuts) > 0) {
+		if e.Level() >= feature.HoldOuts && (len(x.HoldOuts) > 0 || x.Exploration != nil) {
 			e.End(e.Fields(1).Structs(e, len(x.HoldOuts), func(i int) state.Visitable { return &x.HoldOuts[i] }))
+		}
+		if e.Level() >= feature.ResponseModels && (x.Exploration != nil) {
+			e.End(e.Fields(1).Optional(e, x.Exploration != nil, x.Exploration))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "rules", &x.Rules)
@@ -5269,14 +5320,20 @@ func (x *ActionPolicy) Visit(v state.Visitor) {
 		if d.Level() >= feature.HoldOuts && d.VisitsRare(false) {
 			state.VisitStructs(v, "hold_outs", &x.HoldOuts)
 		}
+		if d.Level() >= feature.ResponseModels && d.VisitsRare(false) {
+			state.VisitOptional(v, "exploration", &x.Exploration)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(70+len(x.QuietFrom)+len(x.QuietUntil)+len(x.Timezone)).AddStructs(len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).
 			AddStructs(len(x.Caps), func(i int) state.Visitable { return &x.Caps[i] })
-		if b.Level() >= feature.DeliveryServices && (x.OpenStoresFirst || len(x.HoldOuts) > 0) {
+		if b.Level() >= feature.DeliveryServices && (x.OpenStoresFirst || len(x.HoldOuts) > 0 || x.Exploration != nil) {
 			b.Add(1)
 		}
-		if b.Level() >= feature.HoldOuts && (len(x.HoldOuts) > 0) {
+		if b.Level() >= feature.HoldOuts && (len(x.HoldOuts) > 0 || x.Exploration != nil) {
 			b.Add(5).AddStructs(len(x.HoldOuts), func(i int) state.Visitable { return &x.HoldOuts[i] })
+		}
+		if b.Level() >= feature.ResponseModels && (x.Exploration != nil) {
+			b.Add(5).AddStruct(x.Exploration != nil, x.Exploration)
 		}
 	} else {
 		state.VisitStructs(v, "rules", &x.Rules)
@@ -5289,12 +5346,27 @@ func (x *ActionPolicy) Visit(v state.Visitor) {
 		v.Decimal("nothing", &x.Nothing)
 		v.Decimal("half_value", &x.HalfValue)
 		v.Time("delivery_us", &x.Delivery)
-		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, x.OpenStoresFirst || len(x.HoldOuts) > 0) {
+		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, x.OpenStoresFirst || len(x.HoldOuts) > 0 || x.Exploration != nil) {
 			v.Bool("open_stores_first", &x.OpenStoresFirst)
 		}
-		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, len(x.HoldOuts) > 0) {
+		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, len(x.HoldOuts) > 0 || x.Exploration != nil) {
 			state.VisitStructs(v, "hold_outs", &x.HoldOuts)
 		}
+		if v.Level() >= feature.ResponseModels && state.VisitsRare(v, x.Exploration != nil) {
+			state.VisitOptional(v, "exploration", &x.Exploration)
+		}
+	}
+}
+
+func (x *Exploration) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Share)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Share))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Decimal("share", &x.Share)
 	}
 }
 
