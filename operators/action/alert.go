@@ -8,7 +8,6 @@ import (
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/rates"
 	"anabranch.dev/state"
 )
 
@@ -55,8 +54,8 @@ type Candidate struct {
 	Action  string            `v:"action"`
 	SKU     string            `v:"sku"`
 	Score   event.ActionScore `v:"score"`
-	For     state.Decimal     `v:"for"`     // decayed count of accepted offers behind the propensity
-	Against state.Decimal     `v:"against"` // and of those not accepted
+	For     state.Decimal     `v:"for"`     // the rule's offers that had a response, weighted by age
+	Against state.Decimal     `v:"against"` // and those that had none
 	Fate    string            `v:"fate"`    // offered, or why not
 }
 
@@ -67,10 +66,12 @@ type Level struct {
 	Time state.Time      `v:"time"`
 }
 
-// recordAnswer stops an alert's escalation and learns from its first outcome.
+// recordAnswer stops an alert's escalation and learns from its outcome. Only a purchase replaces an earlier outcome.
 func (o *Operator) recordAnswer(c operators.Context, e *event.AlertAnswered) error {
 	a, known := o.alerts.Get(c, e.Alert)
-	if !known || a.State == StateAnswered || e.Outcome == "" && a.State != StateOpen {
+	learnsLate := c.Level() >= feature.ResponseModels
+	isCorrection := learnsLate && e.Outcome == OutcomeBought && a.Outcome != OutcomeBought
+	if !known || a.State == StateAnswered && !isCorrection || e.Outcome == "" && a.State != StateOpen {
 		return nil
 	}
 	if a.State == StateOpen {
@@ -81,10 +82,10 @@ func (o *Operator) recordAnswer(c operators.Context, e *event.AlertAnswered) err
 	}
 	if e.Outcome != "" {
 		a.State, a.Staff, a.Outcome = StateAnswered, e.Staff, e.Outcome
-		switch e.Outcome {
-		case OutcomeBought, OutcomeDeclined, OutcomeIgnored:
-			o.Learned.Emit(c, rates.PropensityKey(a.Offer.Action, a.Segment),
-				&event.ActionLearned{Action: a.Offer.Action, Segment: a.Segment, Taken: e.Outcome == OutcomeBought})
+		if learnsLate {
+			o.learnFromOutcome(c, a.ID, e.Outcome)
+		} else {
+			o.countLegacyOutcome(c, &a)
 		}
 	}
 	o.alerts.Put(c, a.ID, &a)
@@ -127,13 +128,16 @@ var regroupingKinds = []string{"customer.regrouped", "customer.value", "identity
 
 // endOutdatedOffers withdraws the offers that a trigger makes obsolete.
 func (o *Operator) endOutdatedOffers(c operators.Context, e *event.ActionTriggered) {
-	if o.alerts.Count(c)+o.reminders.Count(c)+o.relatedIDs.Count(c) == 0 {
+	if o.alerts.Count(c)+o.reminders.Count(c)+o.relatedIDs.Count(c)+o.feedback.Count(c) == 0 {
 		return
 	}
 	ended := event.OffersEnded{Causes: e.Causes}
 	switch kind := e.Trigger.Kind; {
 	case slices.Contains(purchaseKinds, kind):
 		ended.Reason = OutcomeBought
+		if c.Level() >= feature.ResponseModels {
+			ended.Bought = e.Trigger.Time
+		}
 		for item := range e.Trigger.Goods {
 			ended.SKUs = append(ended.SKUs, item.SKU)
 		}
@@ -165,7 +169,9 @@ func (o *Operator) endAliasOffers(c operators.Context, e *event.OffersEnded) err
 // endOffers withdraws obsolete offers here and at all aliases. e.Names lists the ids already
 // visited: after splits and merges, aliases can form a cycle.
 func (o *Operator) endOffers(c operators.Context, e *event.OffersEnded) {
+	o.learnFromTrigger(c, e) // first, because a withdrawn offer takes no purchase as its response
 	o.withdrawAlerts(c, e)
+	o.dropOutdatedDeferrals(c, e)
 	if len(e.SKUs) > 0 {
 		o.stopAwaiting(c, func(sku string) bool { return slices.Contains(e.SKUs, sku) })
 	}
@@ -192,6 +198,7 @@ func (o *Operator) withdrawAlert(c operators.Context, id, reason string, causes 
 	a.State = StateWithdrawn
 	o.escalateTimer.Clear(c, id)
 	o.alerts.Put(c, id, &a)
+	o.learnFromWithdrawal(c, id)
 	o.Withdrawn.Emit(c, c.Key(), &event.ActionWithdrawn{Customer: c.Key(), Action: a.Offer.Action, Alert: id, Reason: reason, Causes: causes})
 }
 
@@ -204,7 +211,7 @@ func (o *Operator) withdrawalReason(r operators.Reader, a *Alert, e *event.Offer
 			return ReasonResolved
 		}
 	case OutcomeBought:
-		if marketing && (about == "" || slices.Contains(e.SKUs, about) || o.isOtherSizeOfAny(r, about, e.SKUs)) {
+		if marketing && (about == "" || o.isBoughtIn(r, about, e.SKUs)) {
 			return OutcomeBought
 		}
 	case ReasonConsent:

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -24,20 +25,29 @@ type candidate struct {
 	score   event.ActionScore
 	learned rates.Counts
 	fate    string // empty while it can still be offered
+	limit   string // the cap or hold-out that has blocked it
+
+	isOpen     bool // it has an addressee, an item and a new cause, and is not known to be blocked
+	isBlocked  bool // it would have been offered, but is not allowed
+	isDeferred bool // quiet hours have postponed it
 }
 
 // Fates of a candidate, besides the reasons for a suppression.
 const (
-	fateOffered  = "offered"
-	fateWeaker   = "weaker"       // than what is offered
-	fateNothing  = "not_worth_it" // weaker than doing nothing
-	fateNobody   = "nobody"       // no addressee
-	fateUnfit    = "unfit"        // no item suits, or none is known
-	fateRepeated = "told"         // its cause was offered before
+	fateOffered    = "offered"
+	fateWeaker     = "weaker"      // than what is offered
+	fatePassedOver = "passed_over" // the best, but another was chosen at random
+	fateNobody     = "nobody"      // no addressee
+	fateUnfit      = "unfit"       // no item suits, or none is known
+	fateRepeated   = "told"        // its cause was offered before
 )
 
 // rankCandidates sorts service before marketing, then by priority, then in the policy's order.
 func (tx *txn) rankCandidates() {
+	tx.checkedCaps, tx.reachedCaps = 0, 0
+	if tx.level >= feature.ResponseModels {
+		tx.collectFeatures()
+	}
 	for _, r := range tx.matched {
 		c := candidate{rule: r}
 		tx.resolveCandidate(&c)
@@ -126,31 +136,22 @@ func (tx *txn) allInCoolDown(r *policy.ActionRule) bool {
 }
 
 const (
-	priorWeight    = 20                // answers that the rule's own propensity counts for
-	fitElsewhere   = state.One * 3 / 4 // context factor if the item is only in stock elsewhere
-	fitNowhere     = state.One / 4     // and if it is sold out
-	defaultSegment = "-"
-	maxSegment     = 100
+	fitElsewhere = state.One * 3 / 4 // context factor if the item is only in stock elsewhere
+	fitNowhere   = state.One / 4     // and if it is sold out
 )
-
-func (tx *txn) propensitySegment() string {
-	if tier := tx.profile.Value.Tier; len(tier) > maxSegment || !canBeKey(tier) {
-		return defaultSegment
-	}
-	return tx.profile.Value.Tier
-}
 
 // scoreCandidate computes the priority. No term is above 2.
 func (tx *txn) scoreCandidate(c *candidate) {
 	r := c.rule
-	if p := tx.o.Propensities.Get(tx.r, rates.PropensityKey(r.Action, tx.propensitySegment())); p != nil {
-		c.learned = rates.Counts{For: p.For, Against: p.Against}
-	}
 	s := event.ActionScore{
-		Propensity: c.learned.Mean(rates.Counts{For: r.Propensity * priorWeight, Against: (state.One - r.Propensity) * priorWeight}),
-		Context:    r.Context,
-		Value:      state.One + saturatingShare(tx.profile.Value.Index, tx.actions.HalfValue),
-		Lever:      r.Lever,
+		Context: r.Context,
+		Value:   state.One + saturatingShare(tx.profile.Value.Index, tx.actions.HalfValue),
+		Lever:   r.Lever,
+	}
+	if tx.level >= feature.ResponseModels {
+		s.Propensity = tx.predictResponse(c)
+	} else {
+		s.Propensity = tx.findLegacyPropensity(c)
 	}
 	if c.item != nil {
 		at, _, _ := tx.customerPosition()
@@ -162,8 +163,12 @@ func (tx *txn) scoreCandidate(c *candidate) {
 			s.Context = mulDecimal(s.Context, fitNowhere)
 		}
 	}
-	s.Priority = mulDecimal(mulDecimal(s.Propensity, s.Context), mulDecimal(s.Value, s.Lever))
+	s.Priority = computePriority(&s)
 	c.score = s
+}
+
+func computePriority(s *event.ActionScore) state.Decimal {
+	return mulDecimal(mulDecimal(s.Propensity, s.Context), mulDecimal(s.Value, s.Lever))
 }
 
 // mulDecimal multiplies numbers of up to a few thousand.

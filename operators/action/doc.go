@@ -4,7 +4,11 @@
 // evaluated (txn.go), stock is looked up for the items they concern (item.go), and the
 // candidates are ranked by priority = propensity × context × value × lever (candidate.go).
 // Service outranks marketing, and doing nothing is a candidate. The best eligible one is
-// offered; each better one is reported as suppressed (offer.go). No stock is ever held.
+// offered, or sometimes a random one; each better one is reported as suppressed (choice.go, offer.go). Quiet hours
+// postpone an offer (quiet.go). No stock is ever held.
+//
+// The propensity comes from the rule's model in package response. features.go describes a candidate to that model,
+// and feedback.go tells it what became of each offer.
 //
 // Consent, quiet hours, open cases, caps and hold-outs are never violated (eligibility.go). They are
 // checked at the time of the offer, in the customer's time zone, and across all their ids

@@ -49,26 +49,34 @@ const (
 	ReasonCap      = "frequency_cap" // contacted too often
 	ReasonCoolDown = "cool_down"     // the item was bought recently
 	ReasonHeldOut  = "held_out"      // the customer is in a control group
+
+	ReasonNotWorthIt = "not_worth_it" // its priority is below that of doing nothing
 )
 
 // quietTimeLeft returns how long to wait for the end of quiet hours, or 0. It adds up to an
 // hour of jitter, so that a night's messages are not sent all at once.
 func (tx *txn) quietTimeLeft() state.Time {
+	wait, jitter := tx.findQuietEnd()
+	return wait + jitter
+}
+
+// findQuietEnd returns the two parts of quietTimeLeft.
+func (tx *txn) findQuietEnd() (wait, jitter state.Time) {
 	from, begins := reference.ParseMinute(tx.actions.QuietFrom)
 	until, ends := reference.ParseMinute(tx.actions.QuietUntil)
 	if !begins || !ends || from == until {
-		return 0
+		return 0, 0
 	}
 	_, minute := tx.localClock()
 	if !reference.MinuteBetween(minute, from, until) {
-		return 0
+		return 0, 0
 	}
 	const day = 24 * 60
 	awake := state.Time((from-until+day)%day) * state.Minute
 	if awake == 0 { // always quiet
-		return state.Day
+		return state.Day, 0
 	}
-	return state.Time((until-minute+day)%day)*state.Minute + tx.now%min(state.Hour, awake)
+	return state.Time((until-minute+day)%day) * state.Minute, tx.now % min(state.Hour, awake)
 }
 
 // reachedCap returns the first cap that blocks a rule, or "".
@@ -78,26 +86,35 @@ func (tx *txn) reachedCap(r *policy.ActionRule) string {
 		if !capApplies(limit, r.Action, r.Purpose == event.PurposeMarketing) {
 			continue
 		}
-		contacts := recentContacts(tx.head.Contacts, tx.now)
-		if len(contacts) >= MaxContacts {
-			return limit.Cap
+		bit := uint64(1) << i // a policy has at most 16 caps
+		if tx.checkedCaps&bit == 0 && tx.isCapReached(limit) {
+			tx.reachedCaps |= bit
 		}
-		today, _ := tx.localClock()
-		zone, n := tx.timeZone(), int64(0)
-		for j := range contacts {
-			x := &contacts[j]
-			if !capApplies(limit, x.Action, x.Marketing) {
-				continue
-			}
-			if day, _ := tx.zones.LocalTime(zone, x.Time); day > today-limit.Days {
-				n++
-			}
-		}
-		if n >= limit.Most {
+		tx.checkedCaps |= bit
+		if tx.reachedCaps&bit != 0 {
 			return limit.Cap
 		}
 	}
 	return ""
+}
+
+func (tx *txn) isCapReached(limit *event.ContactCap) bool {
+	contacts := recentContacts(tx.head.Contacts, tx.now)
+	if len(contacts) >= MaxContacts {
+		return true
+	}
+	today, _ := tx.localClock()
+	zone, n := tx.timeZone(), int64(0)
+	for j := range contacts {
+		x := &contacts[j]
+		if !capApplies(limit, x.Action, x.Marketing) {
+			continue
+		}
+		if day, _ := tx.zones.LocalTime(zone, x.Time); day > today-limit.Days {
+			n++
+		}
+	}
+	return n >= limit.Most
 }
 
 // recentContacts drops the contacts that no cap can count any more.

@@ -60,6 +60,7 @@ func (o *Operator) makeRoomForAlert(c operators.Context) {
 	for _, id := range rows {
 		o.escalateTimer.Clear(c, id)
 		o.alerts.Delete(c, id)
+		o.dropFeedback(c, id)
 	}
 	operators.CountForgotten(c, "customer_alerts", len(rows))
 }

@@ -13,7 +13,7 @@ import (
 	"anabranch.dev/state"
 )
 
-// decideAction offers the best eligible candidate and reports the better ones as suppressed.
+// decideAction offers the chosen candidate, if there is one.
 // It stores the alert, its cause and the contact.
 func (o *Operator) decideAction(c operators.Context, tx *txn) {
 	if len(tx.matched) == 0 {
@@ -24,34 +24,15 @@ func (o *Operator) decideAction(c operators.Context, tx *txn) {
 		return
 	}
 	tx.rankCandidates()
-	var best *candidate
-	for i := range tx.candidates {
-		x := &tx.candidates[i]
-		limit := ""
-		switch {
-		case x.fate == fateRepeated && x.rule.Once == event.OncePerCustomer:
-			last, _ := tx.findLastOffer(x)
-			o.keepLasting(c, x.cause, last.Time) // only the recent contacts may know of it
-			continue
-		case x.fate != "" && x.fate != ReasonCoolDown:
-			continue
-		case best != nil:
-			x.fate = fateWeaker
-			continue
-		case tx.isBelowThreshold(x):
-			x.fate = fateNothing
-			continue
-		case x.fate == "":
-			x.fate, limit = tx.checkEligibility(x)
-		}
-		if x.fate == "" {
-			x.fate, best = fateOffered, x
-			continue
-		}
-		o.suppressAction(c, tx, x, limit)
+	var chosen *candidate
+	var probability state.Decimal
+	if tx.level >= feature.ResponseModels {
+		chosen, probability = o.chooseAction(c, tx)
+	} else {
+		chosen = o.chooseLegacyAction(c, tx)
 	}
-	if best != nil {
-		o.offerAction(c, tx, best)
+	if chosen != nil {
+		o.offerAction(c, tx, chosen, probability)
 		o.heads.Set(c, "", tx.head)
 	}
 }
@@ -66,27 +47,27 @@ func (tx *txn) policyRef() event.PolicyRef {
 }
 
 // suppressAction reports a suppression, once a day per cause and reason.
-func (o *Operator) suppressAction(c operators.Context, tx *txn, x *candidate, limit string) {
+func (o *Operator) suppressAction(c operators.Context, tx *txn, x *candidate, deferredUntil state.Time) {
 	if before, known := o.causes.Get(c, x.cause); known && before.Suppressed == x.fate && tx.now < before.Time+state.Day {
 		return
 	}
 	o.storeCause(c, x.cause, HandledCause{Time: tx.now, Suppressed: x.fate})
 	e := &event.ActionSuppressed{Customer: c.Key(), Action: x.rule.Action, Trigger: tx.trigger.Kind,
-		Reason: x.fate, Rule: x.rule.Rule, Policy: tx.policyRef(), Causes: tx.causes}
+		Reason: x.fate, Rule: x.rule.Rule, Policy: tx.policyRef(), Causes: tx.causes, DeferredUntil: deferredUntil}
 	if x.fate == ReasonHeldOut {
-		e.HoldOut = limit
+		e.HoldOut = x.limit
 	} else {
-		e.Cap = limit
+		e.Cap = x.limit
 	}
 	o.Suppressed.Emit(c, c.Key(), e)
 }
 
-func (o *Operator) offerAction(c operators.Context, tx *txn, x *candidate) {
+func (o *Operator) offerAction(c operators.Context, tx *txn, x *candidate, probability state.Decimal) {
 	o.recordOffer(c, tx, x)
 	facts := tx.factsFor(x)
 	e := &event.ActionOffered{Customer: c.Key(), Action: x.rule.Action, To: x.to, Trigger: tx.trigger.Kind,
 		Message: tx.composeMessage(x, &facts), Facts: facts, Score: x.score, Rule: x.rule.Rule, Policy: tx.policyRef(),
-		Valid: tx.triggerTime() + x.rule.Valid, Causes: tx.causes}
+		Valid: tx.triggerTime() + x.rule.Valid, Causes: tx.causes, Probability: probability}
 	id := o.Offered.Emit(c, c.Key(), e)
 	o.RegisterAlert.Emit(c, id, &event.AlertRegistered{Alert: id, Customer: c.Key(), First: id})
 	tx.recordContact(id, x.rule)
@@ -100,6 +81,9 @@ func (o *Operator) offerAction(c operators.Context, tx *txn, x *candidate) {
 		Candidates: tx.explainCandidates(), Escalation: x.rule.Escalation}
 	o.makeRoomForAlert(c)
 	o.alerts.Put(c, id, a)
+	if tx.level >= feature.ResponseModels {
+		o.awaitFeedback(c, tx, x, id, e)
+	}
 	if len(a.Escalation) > 0 {
 		o.escalateTimer.Set(c, id, tx.now+a.Escalation[0].After)
 	}

@@ -2,6 +2,7 @@ package action
 
 import (
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/action/response"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
@@ -11,6 +12,8 @@ import (
 type Operator struct {
 	// UnpackRanker undoes [event.Ranker.Pack]. It is nil if triggers come without a ranker.
 	UnpackRanker func(packed string) event.Ranker
+	// FindModel, if set, replaces Models. A backtest uses it to read the models that really were in force.
+	FindModel func(r operators.Reader, trigger *event.Fact, key string) *response.Model
 
 	Triggered  operators.In[event.ActionTriggered]  `name:"action.asked" call:"handleTrigger"`
 	StockFound operators.In[event.StockFound]       `name:"stock.found" call:"recordStock"`
@@ -38,6 +41,8 @@ type Operator struct {
 	Learned       operators.Out[event.ActionLearned]   `name:"action.learned"` // key [rates.PropensityKey]
 	Sold          operators.Out[event.ItemSold]        `name:"item.sold"`      // key category
 
+	Observed operators.Out[response.Observation] `name:"response.observed" since:"feature.ResponseModels"` // key [response.Key]
+
 	// To topics, keyed by customer. One stage must number all records of a key on a topic,
 	// which is the only reason why identity alerts pass through here.
 	Offered    operators.Out[event.ActionOffered]    `name:"action.offered" topic:"alerts" opts:"indexed"`
@@ -56,6 +61,7 @@ type Operator struct {
 	PopularItems operators.Broadcast[reference.Item]     `name:"popular_items"`
 
 	Styles operators.Broadcast[reference.Item] `name:"styles"`
+	Models operators.Broadcast[response.Model] `name:"response_models"`
 
 	// These answer the API.
 	Explain   operators.Query[AlertQuestion, Alert]         `name:"alert" call:"queryAlert"`
@@ -75,9 +81,13 @@ type Operator struct {
 	offered operators.Table[OfferedItems] `name:"offered" rows:"1" lifetime:"offeredKept" erase:"customer"`
 	lasting operators.Table[HandledCause] `name:"lasting_causes" lifetime:"lastingKept" erase:"customer"` // by cause; see once.go
 
+	feedback operators.Table[Feedback] `name:"feedback" lifetime:"AlertsKept" erase:"customer"` // by decision id
+
 	escalateTimer operators.Timer `name:"escalate" call:"escalateAlert"` // id: alert
 	remindTimer   operators.Timer `name:"remind" call:"fireReminder"`    // id: reminder
 	resumeTimer   operators.Timer `name:"resume" call:"resumeTrigger"`   // id: waiting trigger
+
+	expiryTimer operators.Timer `name:"expire" call:"countExpiredOffer"` // id: alert
 }
 
 // Head is the row that every decision about a customer reads.
@@ -183,6 +193,9 @@ func (o *Operator) eraseCustomer(c operators.Context, _ *event.CustomerErased) e
 	}
 	for _, id := range o.alerts.Keys(c, "") {
 		o.escalateTimer.Clear(c, id)
+	}
+	for _, id := range o.feedback.Keys(c, "") {
+		o.expiryTimer.Clear(c, id)
 	}
 	o.stopAwaiting(c, func(string) bool { return true })
 	for _, row := range o.reminders.Keys(c, "") {

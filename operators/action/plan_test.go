@@ -26,7 +26,7 @@ func plan(t testing.TB) *topology.Plan {
 
 // planOf is actions and stock, with further stages and the wiring that tell them of customers.
 func planOf(t testing.TB, stages []string, wireCustomers func(b *topology.Builder)) *topology.Plan {
-	stages = append(stages, "reference", "policy", "inventory", "action", "alert", "propensity", "bestseller")
+	stages = append(stages, "reference", "policy", "inventory", "action", "alert", "propensity", "bestseller", "response")
 	return storytest.CutPlan(t, &customers.Feature{}, stages, func(b *topology.Builder) {
 		wireCustomers(b)
 		topology.FeedPort(b, "stock", "inventory<goods.moved", func(e *event.GoodsMoved) string { return e.SKU })

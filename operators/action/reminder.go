@@ -71,6 +71,9 @@ func (o *Operator) addReminder(c operators.Context, r *event.Reminder) (another 
 	for part := int64(0); ; part++ {
 		t := &r.Trigger
 		row := boundedRowKey(r.Rule, t.Source, cmp.Or(t.Order, t.ID), r.Awaits, strconv.FormatInt(int64(r.Due), 36), strconv.FormatInt(part, 36))
+		if isDeferred(r) { // it has no items to share a row for
+			row = boundedRowKey(row, t.Kind, t.SKU, t.Case)
+		}
 		before, known := o.reminders.Get(c, row)
 		if !known {
 			if o.reminders.Count(c) >= maxReminders && !o.evictReminder(c, r.Due) {
@@ -157,8 +160,11 @@ func (o *Operator) triggerReminder(c operators.Context, r *event.Reminder, p *ev
 		o.storeProfile(c, &event.ActionTriggered{Portrait: *p})
 		return
 	}
-	r.Trigger.Until = c.LogTime()
-	o.Forward.Emit(c, c.Key(), &event.ActionTriggered{Trigger: r.Trigger, Causes: r.Causes, Portrait: *p, Rule: r.Rule})
+	if !isDeferred(r) { // a deferred offer stays valid only as long as it would have been
+		r.Trigger.Until = c.LogTime()
+	}
+	o.Forward.Emit(c, c.Key(),
+		&event.ActionTriggered{Trigger: r.Trigger, Causes: r.Causes, Portrait: *p, Rule: r.Rule, Deferred: r.Deferred})
 }
 
 // backlogWait returns the log time after which a backlog may have been read, or 0 without one. Log

@@ -50,6 +50,9 @@ type txn struct {
 	newAsked   int  // new items of the ranking that were added to items
 	candidates []candidate
 	sizes      keptSizes
+	features   featureList
+
+	checkedCaps, reachedCaps uint64 // a bit for each cap, which is counted once for all candidates
 
 	stockRequest event.StockRequested // reused by readStock
 }
@@ -92,7 +95,7 @@ func (tx *txn) matchRules(o *Operator, r operators.Reader, level uint8) {
 		case routed && (r.To == event.ToAgent) != (tx.trigger.Until != 0): // it is the other trigger's rule
 		case tx.onlyRule == "" && r.After > 0:
 			tx.deferred = append(tx.deferred, r)
-		case tx.onlyRule != "" && r.Rule != tx.onlyRule:
+		case tx.onlyRule != "" && r.Rule != tx.onlyRule && !slices.Contains(e.Deferred, r.Rule):
 		case !tx.evaluateRule(r):
 		case tx.now > tx.triggerTime()+r.Valid:
 			tx.late = true

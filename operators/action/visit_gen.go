@@ -5,6 +5,7 @@ package action
 import (
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/action/response"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
@@ -23,6 +24,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.RegisterAlert = operators.Emits[event.AlertRegistered](d, "alert.told")
 	o.Learned = operators.Emits[event.ActionLearned](d, "action.learned")
 	o.Sold = operators.Emits[event.ItemSold](d, "item.sold")
+	o.Observed = operators.Emits[response.Observation](d, "response.observed")
+	o.Observed.Since = feature.ResponseModels
 	o.Offered = operators.Emits[event.ActionOffered](d, "action.offered")
 	o.Offered.Sink = &operators.Sink{Topic: "alerts", Indexed: true}
 	o.Suppressed = operators.Emits[event.ActionSuppressed](d, "action.suppressed")
@@ -54,6 +57,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Neighbours = operators.Reads[event.Neighbours](d, "neighbours")
 	o.PopularItems = operators.Reads[reference.Item](d, "popular_items")
 	o.Styles = operators.Reads[reference.Item](d, "styles")
+	o.Models = operators.Reads[response.Model](d, "response_models")
 	o.Explain = operators.Answers(d, "alert", o.queryAlert)
 	o.Next = operators.Answers(d, "next", o.queryNext)
 	o.Shortlist = operators.Answers(d, "shortlist", o.queryShortlist)
@@ -67,9 +71,11 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.profiles = operators.Keeps[StoredProfile](d, "portraits", operators.MaxRows(1), operators.Erase("customer"))
 	o.offered = operators.Keeps[OfferedItems](d, "offered", operators.MaxRows(1), operators.Lifetime(offeredKept), operators.Erase("customer"))
 	o.lasting = operators.Keeps[HandledCause](d, "lasting_causes", operators.Lifetime(lastingKept), operators.Erase("customer"))
+	o.feedback = operators.Keeps[Feedback](d, "feedback", operators.Lifetime(AlertsKept), operators.Erase("customer"))
 	o.escalateTimer = operators.OnTimer(d, "escalate", operators.LogClock, o.escalateAlert)
 	o.remindTimer = operators.OnTimer(d, "remind", operators.LogClock, o.fireReminder)
 	o.resumeTimer = operators.OnTimer(d, "resume", operators.LogClock, o.resumeTrigger)
+	o.expiryTimer = operators.OnTimer(d, "expire", operators.LogClock, o.countExpiredOffer)
 }
 
 // Declare implements [operators.Operator].
@@ -232,6 +238,35 @@ func (x *Review) Visit(v state.Visitor) {
 		b.Add(9)
 	} else {
 		v.Time("asked", &x.Asked)
+	}
+}
+
+func (x *Feedback) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(12).String(x.Rule).String(x.Action).Structs(e, len(x.Features), func(i int) state.Visitable { return &x.Features[i] }).Int(int64(x.Predicted)).
+			Int(int64(x.Probability)).Int(int64(x.Offered)).Int(int64(x.Valid)).Strings(e, x.SKUs).Bool(x.IsMarketing).Bool(x.HasResponse).Bool(x.IsVoid).
+			Int(int64(x.Counted)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Rule).String(&x.Action)
+		state.VisitStructs(v, "features", &x.Features)
+		d.Fields(4).Int((*int64)(&x.Predicted)).Int((*int64)(&x.Probability)).Int((*int64)(&x.Offered)).Int((*int64)(&x.Valid))
+		state.VisitStrings(v, "skus", &x.SKUs)
+		d.Fields(4).Bool(&x.IsMarketing).Bool(&x.HasResponse).Bool(&x.IsVoid).Int((*int64)(&x.Counted))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(68+len(x.Rule)+len(x.Action)).AddStructs(len(x.Features), func(i int) state.Visitable { return &x.Features[i] }).AddStrings(x.SKUs)
+	} else {
+		v.String("rule", &x.Rule)
+		v.String("action", &x.Action)
+		state.VisitStructs(v, "features", &x.Features)
+		v.Decimal("predicted", &x.Predicted)
+		v.Decimal("probability", &x.Probability)
+		v.Time("offered", &x.Offered)
+		v.Time("valid", &x.Valid)
+		state.VisitStrings(v, "skus", &x.SKUs)
+		v.Bool("is_marketing", &x.IsMarketing)
+		v.Bool("has_response", &x.HasResponse)
+		v.Bool("is_void", &x.IsVoid)
+		v.Time("counted", &x.Counted)
 	}
 }
 

@@ -14,9 +14,27 @@ import (
 const NameActions = "actions"
 
 var (
-	builtInActions = &event.Policy{Name: NameActions, Actions: defaultActions()}
+	builtInActions = &event.Policy{Name: NameActions, Actions: enableLearning(defaultActions())}
+	greedyActions  = &event.Policy{Name: NameActions, Actions: defaultActions()}
 	formerActions  = &event.Policy{Name: NameActions, Actions: repeatWelcome(defaultActions())}
 )
+
+// BuiltInExplorationShare is the built-in policy's `exploration.share`.
+const BuiltInExplorationShare = state.One * 8 / 100
+
+// enableLearning makes the built-in policy what it is from feature.ResponseModels on. Propensities then fall to the real
+// response rates, which are a few percent, so doing nothing must have a much lower priority.
+func enableLearning(p *event.ActionPolicy) *event.ActionPolicy {
+	p.Nothing = state.One / 1000
+	p.Exploration = &event.Exploration{Share: BuiltInExplorationShare}
+	return p
+}
+
+// keepExploration returns the exploration of a new version, which keeps that of the version before if it names none.
+// before is nil while the built-in policy is in force.
+func keepExploration(p, before *event.ActionPolicy) *event.Exploration {
+	return cmp.Or(p.Exploration, cmp.Or(before, builtInActions.Actions).Exploration)
+}
 
 // repeatWelcome makes the built-in policy what it is below feature.WelcomeOnce.
 func repeatWelcome(p *event.ActionPolicy) *event.ActionPolicy {
@@ -29,8 +47,11 @@ func repeatWelcome(p *event.ActionPolicy) *event.ActionPolicy {
 }
 
 func findBuiltInActions(r operators.Reader) *event.Policy {
-	if operators.LevelOf(r) < feature.WelcomeOnce {
+	switch level := operators.LevelOf(r); {
+	case level < feature.WelcomeOnce:
 		return formerActions
+	case level < feature.ResponseModels:
+		return greedyActions
 	}
 	return builtInActions
 }

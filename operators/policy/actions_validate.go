@@ -100,6 +100,9 @@ func (k *checker) checkActionSettings(p *event.ActionPolicy) {
 	}
 	k.checkShare("new_share", p.NewShare)
 	k.checkShare("nothing", p.Nothing)
+	if p.Exploration != nil {
+		k.checkShare("exploration.share", p.Exploration.Share)
+	}
 	if p.HalfValue <= 0 || p.HalfValue > maxCost {
 		k.faultf("half_value: %s must be above 0 and at most %s", p.HalfValue, maxCost)
 	}

@@ -36,6 +36,8 @@ func BuiltIn(r operators.Reader, name string) *event.Policy {
 func NewClusterDefault(name string) *event.Policy {
 	p := Default(name)
 	switch name {
+	case NameActions:
+		enableLearning(p.Actions)
 	case NameIdentity:
 		p.Identity.AnonymousRetention = defaultAnonymousRetention
 	case NameStock:

@@ -97,6 +97,10 @@ func (o *Operator) publishPolicy(c operators.Context, e *event.PolicyPublished) 
 		p.Actions = new(*p.Actions)
 		p.Actions.Timezone = reference.TranslateZone(p.Actions.Timezone)
 	}
+	if p.Actions != nil && c.Level() >= feature.ResponseModels {
+		before, _ := o.history.Get(c, versionRow(n.InForce))
+		p.Actions.Exploration = keepExploration(p.Actions, before.Actions)
+	}
 	if p.Actions != nil && c.Level() >= feature.HoldOuts {
 		before, _ := o.history.Get(c, versionRow(n.InForce))
 		p.HoldOutPeriods = advancePeriods(c, before.HoldOutPeriods, &p)

@@ -2,6 +2,7 @@ package retailapi
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -55,7 +56,9 @@ func admitPolicy(ctx context.Context, stages *backend.Stages, p *event.PolicyPub
 			fmt.Sprintf("nothing was published, because the actions policy has no version %d yet", p.ExpectedVersion-1))
 	}
 	before, errBefore := encodeProtected(*answer.Current.Actions)
-	after, errAfter := encodeProtected(*p.Actions)
+	changed := *p.Actions
+	changed.Exploration = cmp.Or(changed.Exploration, answer.Current.Actions.Exploration) // as it will be published
+	after, errAfter := encodeProtected(changed)
 	if err := errors.Join(errBefore, errAfter); err != nil {
 		return problem.Of("policy "+p.Name, err)
 	}

@@ -119,6 +119,7 @@ func (s *stages) connectActions(b *topology.Builder, orders *ordering.Feature) {
 	topology.Connect(b, orders.Inventory.AlertRegistered, s.alert.Registered, aside)
 	topology.Connect(b, s.alert.Answered, s.action.Answered)
 	topology.Connect(b, s.action.Learned, s.propensity.Learned)
+	topology.Connect(b, s.action.Observed, s.response.Observed)
 	topology.Connect(b, s.action.Sold, s.bestseller.Sold)
 }
 

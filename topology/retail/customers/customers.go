@@ -6,6 +6,7 @@ package customers
 
 import (
 	"anabranch.dev/operators/action"
+	"anabranch.dev/operators/action/response"
 	"anabranch.dev/operators/activity"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/customer/calibration"
@@ -43,6 +44,7 @@ const (
 	StageBrandDirectory = "brand_directory"
 	StageReviews        = "reviews"
 	StageRetention      = "retention"
+	StageResponse       = "response"
 )
 
 // Feature is activity, identities, customers and actions.
@@ -80,6 +82,7 @@ type stages struct {
 	brandDirectory *customer.BrandDirectory
 	reviews        *statistics.Reviews
 	retention      *retention.Walker
+	response       *response.Learner
 }
 
 // Attach implements [topology.Feature].
@@ -108,6 +111,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	s.reviews = topology.Attach(b, StageReviews, &statistics.Reviews{})
 	s.retention = topology.Attach(b, StageRetention,
 		&retention.Walker{HomeStage: StageCustomer, IdentifierStage: StageIdentifier})
+	s.response = topology.Attach(b, StageResponse, &response.Learner{})
 
 	s.connectInteractions(b, orders)
 	s.connectIdentities(b, master, orders)

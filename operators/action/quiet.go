@@ -1,0 +1,98 @@
+package action
+
+import (
+	"slices"
+
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// An offer that quiet hours block becomes a reminder, if it is still valid when they end. Its rule is then evaluated
+// again with the customer's newest profile and stock, so the offer passes every check at the time at which it is made.
+
+// maxDeferred keeps one night's triggers from taking the room of reminders that are due much later.
+//
+// Limit (customers): Triggers per customer whose offers wait for the end of quiet hours. They also count as action rule
+// evaluations scheduled for later.
+// Beyond (refusal): The offer is suppressed with the reason `quiet_hours`, and without `deferred_until`.
+const maxDeferred = 16
+
+// deferQuietOffers postpones the candidates that only quiet hours have blocked. It marks them, and returns when they
+// are evaluated again.
+func (o *Operator) deferQuietOffers(c operators.Context, tx *txn) (due state.Time) {
+	if tx.level < feature.DeferredOffers || !slices.ContainsFunc(tx.candidates, isQuiet) {
+		return 0
+	}
+	wait, jitter := tx.findQuietEnd()
+	earliest, due := tx.now+wait, tx.now+wait+jitter
+	var waiting []*candidate
+	for i := range tx.candidates {
+		x := &tx.candidates[i]
+		// A timer never fires exactly on time.
+		latest := tx.triggerTime() + x.rule.Valid - state.Minute
+		if x.fate == ReasonQuiet && latest >= earliest {
+			waiting, due = append(waiting, x), min(due, latest)
+		}
+	}
+	if len(waiting) == 0 {
+		return 0
+	}
+	// Triggers with the same cause would lead to one offer, so the newest replaces the others.
+	row := boundedRowKey("", waiting[0].cause)
+	if o.reminders.Stored(c, row) == nil && !o.hasRoomToDefer(c) {
+		return 0
+	}
+	r := &event.Reminder{Rule: waiting[0].rule.Rule, Trigger: trimTrigger(tx.trigger), Causes: tx.causes, Due: due}
+	for _, x := range waiting {
+		x.isDeferred, r.Deferred = true, append(r.Deferred, x.rule.Rule)
+	}
+	o.reminders.Put(c, row, r)
+	o.remindTimer.Set(c, row, due)
+	o.storeProfile(c, &tx.request)
+	return due
+}
+
+func isQuiet(x candidate) bool { return x.fate == ReasonQuiet }
+
+func isDeferred(r *event.Reminder) bool { return len(r.Deferred) > 0 }
+
+func (o *Operator) hasRoomToDefer(r operators.Reader) bool {
+	return o.reminders.Count(r) < maxReminders && len(o.reminders.KeysWhere(r, isDeferred)) < maxDeferred
+}
+
+// dropOutdatedDeferrals drops the deferred offers that a trigger would have withdrawn if they had been made. Only
+// purchases and resolved cases need this: consent, stock and cooldown are checked when the reminder is due.
+func (o *Operator) dropOutdatedDeferrals(c operators.Context, e *event.OffersEnded) {
+	if c.Level() < feature.DeferredOffers || e.Reason == ReasonConsent || !o.reminders.HasRow(c, isDeferred) {
+		return
+	}
+	tx := operators.Scratch[txn](c)
+	tx.loadRules(o, c, c.Level())
+	for _, row := range o.reminders.KeysWhere(c, isDeferred) {
+		r, _ := o.reminders.Get(c, row)
+		left := slices.DeleteFunc(slices.Clone(r.Deferred), func(rule string) bool { return tx.isOutdated(rule, &r.Trigger, e) })
+		switch {
+		case len(left) == 0:
+			o.remindTimer.Clear(c, row)
+			o.dropReminder(c, row)
+		case len(left) < len(r.Deferred):
+			r.Rule, r.Deferred = left[0], left
+			o.reminders.Set(c, row, r)
+		}
+	}
+}
+
+// isOutdated reports whether e ends a rule's deferred offer for a trigger.
+func (tx *txn) isOutdated(rule string, trigger *event.Fact, e *event.OffersEnded) bool {
+	if e.Reason == ReasonResolved {
+		return e.Case != "" && trigger.Case == e.Case && trigger.Kind != "service.resolved"
+	}
+	i := slices.IndexFunc(tx.actions.Rules, func(r event.ActionRule) bool { return r.Rule == rule })
+	if i < 0 || e.Bought <= trigger.Time {
+		return false
+	}
+	r := &tx.actions.Rules[i]
+	return r.Purpose == event.PurposeMarketing && r.About == ""
+}

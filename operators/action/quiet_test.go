@@ -1,0 +1,104 @@
+package action_test
+
+import (
+	"fmt"
+	"testing"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+const (
+	night   = noon + 11*state.Hour
+	morning = noon + 20*state.Hour // when quiet hours end
+)
+
+func newLastingRule(name string, percent state.Decimal, valid state.Time) event.ActionRule {
+	rule := newRule(name, percent)
+	rule.Valid = valid
+	return rule
+}
+
+func TestQuietHoursDeferAnOfferThatIsStillValid(t *testing.T) {
+	for _, x := range []struct {
+		valid      state.Time
+		isDeferred bool
+	}{{state.Day, true}, {morning - night + 5*state.Minute, true}, {morning - night - state.Minute, false}} {
+		c := runRules(t, newLastingRule("coupon", 20, x.valid))
+		c.passTime(night - noon)
+		c.passTime(45 * state.Minute) // so that the jitter is not 0
+		c.sendTrigger("ann", "code.scanned", func(e *event.ActionTriggered) { e.Trigger.Time = night })
+		c.passTime(state.Day)
+		if len(c.suppressed) != 1 || (c.suppressed[0].DeferredUntil != 0) != x.isDeferred || (len(c.offers) == 1) != x.isDeferred {
+			t.Fatalf("%+v: suppressions = %+v, with %d offers", x, c.suppressed, len(c.offers))
+		}
+		if !x.isDeferred {
+			continue
+		}
+		offer := c.offers[0]
+		if offer.time != c.suppressed[0].DeferredUntil || offer.time < morning || offer.Valid != night+x.valid {
+			t.Errorf("%+v: offered at %s, valid until %s", x, offer.time, offer.Valid)
+		}
+	}
+}
+
+func TestWhatEndsADeferredOffer(t *testing.T) {
+	for _, x := range []struct {
+		name, kind string
+		change     func(*event.ActionTriggered)
+		want       string
+	}{
+		{"a click", "product.viewed", func(*event.ActionTriggered) {}, "[coupon care]"},
+		{"a purchase", "sale.completed", buySKU("cup", night+state.Minute), "[care]"},
+		{"an earlier purchase", "sale.completed", buySKU("cup", noon), "[coupon care]"},
+		{"a refusal", "consent.changed", refusePurpose("marketing"), "[care]"},
+		{"the case's resolution", "service.resolved", func(e *event.ActionTriggered) { e.Trigger.Case = "K1" }, "[coupon]"},
+	} {
+		t.Run(x.name, func(t *testing.T) {
+			care := newLastingRule("care", 20, state.Day)
+			care.Purpose, care.On = event.PurposeService, []string{"service.contacted"}
+			c := runRules(t, newLastingRule("coupon", 20, state.Day), care)
+			c.passTime(night - noon)
+			c.sendTrigger("ann", "code.scanned")
+			c.passTime(state.Second)
+			c.sendTrigger("ann", "service.contacted", func(e *event.ActionTriggered) { e.Trigger.Case = "K1" })
+			c.passTime(state.Minute)
+			c.sendTrigger("ann", x.kind, x.change)
+			c.passTime(state.Day)
+			var got []string
+			for _, offer := range c.offers {
+				got = append(got, offer.Rule)
+			}
+			if fmt.Sprint(got) != x.want {
+				t.Errorf("offers = %v; want %s", got, x.want)
+			}
+		})
+	}
+}
+
+func TestDeferredRulesCompeteForOneOffer(t *testing.T) {
+	c := runRules(t, newLastingRule("best", 30, state.Day), newLastingRule("second", 20, state.Day),
+		newLastingRule("brief", 40, state.Hour))
+	c.passTime(night - noon)
+	c.sendScans(500)
+	c.passTime(12 * state.Hour)
+	checkProbabilities(t, c.offers, 500, map[string]float64{"best": 0.96, "second": 0.04})
+	if len(c.offers) != 500 {
+		t.Errorf("%d offers; want one for each of 500 triggers", len(c.offers))
+	}
+}
+
+func TestFloodAtNightDropsNoReminder(t *testing.T) {
+	later := newRule("later", 20)
+	later.On, later.After = []string{"social.followed"}, 2*state.Day
+	c := runRules(t, newLastingRule("coupon", 20, state.Day), later)
+	c.sendTrigger("ann", "social.followed")
+	c.passTime(night - noon)
+	for range 50 {
+		c.sendTrigger("ann", "code.scanned")
+	}
+	c.passTime(2 * state.Day)
+	if n := len(c.offers); n != 17 || c.offers[n-1].Rule != "later" || c.suppressed[16].DeferredUntil != 0 {
+		t.Errorf("%d offers; want 16 deferred ones, and then the reminder", n)
+	}
+}
