@@ -38,7 +38,8 @@ type Effects struct {
 	Cores   Cores
 }
 
-// Cores has the core of each group, or nil for one that is not replayed. They are for reading, and must not be kept.
+// Cores has the core of each group, or nil for one that is not replayed. They are for reading, and must not be
+// used after the run.
 type Cores []*core.Core
 
 // Any returns a core in which to read broadcast tables.

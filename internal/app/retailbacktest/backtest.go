@@ -61,6 +61,9 @@ func New(q Question) (*Backtest, error) {
 			return nil, fmt.Errorf("%s: %w", v.Name, err)
 		}
 	}
+	if q.comparesActions() {
+		shareRecordedModels(&b.Backtest)
+	}
 	if err := b.Validate(); err != nil {
 		return nil, err
 	}
