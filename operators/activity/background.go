@@ -30,9 +30,11 @@ func awaitBackgroundScan(near, pause state.Time) Detector {
 func (m *Detector) absorbScan(at *site, r *Reading) bool {
 	switch {
 	case m.Began != 0 && r.At-m.Began <= briefScan:
+	case r.At-m.Since > maxSilence && m.Last-m.Since > exitDelay: // the signal has faded, so the shopper has left
+		return false
 	case r.At-m.Since > maxSilence:
 		m.Began = r.At
-	case m.Scans >= scansOfAStay:
+	case m.Scans >= scansOfAStay: // the app is open again
 	case m.Scans > 0 && r.At-m.Last > 2*m.Pause+briefScan: // in the foreground, this phone would have scanned sooner
 		m.Began, m.Scans = r.At, scansOfAStay
 	default:

@@ -23,7 +23,7 @@ type Detector struct {
 	Pause    state.Time    `v:"pause" since:"feature.ScanPauses"`    // longest time between two readings
 	Settles  state.Time    `v:"settles" since:"feature.ScanPauses"`  // the zone does not change earlier
 	Weight   state.Decimal `v:"weight" since:"feature.ScanPauses"`   // above 0 for an entry, below 0 for an exit
-	Scans    int64         `v:"scans" since:"feature.ScanPauses"`    // that make up the weight for an entry, or that were near in stateEnded
+	Scans    int64         `v:"scans" since:"feature.ScanPauses"`    // that make up Weight; see also scansOfAStay
 	Lacking  int64         `v:"lacking" since:"feature.ScanPauses"`  // points until the stay is confirmed
 }
 
