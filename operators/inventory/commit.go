@@ -52,7 +52,7 @@ func (tx *txn) followBook() error {
 
 // isRebooked reports whether the call has counted or moved a shelf's stock. Reserving units does neither.
 func (sh *shelf) isRebooked() bool {
-	return sh.row.OnHand != sh.before.OnHand || sh.counted || sh.carried != 0 || sh.explained != 0 ||
+	return sh.row.OnHand != sh.before.OnHand || sh.counted || sh.carried != 0 || sh.backdated != 0 ||
 		sh.stored == nil && sh.row != sh.before
 }
 

@@ -43,9 +43,11 @@ func (s *BookedSurplus) addUnits(units int64, at state.Time) *BookedSurplus {
 
 // followBook takes a call's change of the book of some shelves, and the units in that book afterwards.
 func (s *BookedSurplus) followBook(shelves []*shelf, change, book int64) *BookedSurplus {
-	carried, explained, at := int64(0), int64(0), state.Time(0)
+	carried, at := int64(0), state.Time(0)
+	var backdated int64
 	for _, sh := range shelves {
-		carried, explained, at = carried+sh.carried, explained+sh.explained, max(at, sh.carriedAt)
+		carried, at = carried+sh.carried, max(at, sh.carriedAt)
+		backdated += sh.backdated
 	}
 	if s.Doubled == 0 && at > s.Until {
 		return nil
@@ -57,9 +59,9 @@ func (s *BookedSurplus) followBook(shelves []*shelf, change, book int64) *Booked
 		repeated := min(came, s.Units)
 		next.Units, next.Doubled, next.Came = s.Units-repeated, s.Doubled+repeated, max(s.Came, at)
 	}
-	// A receipt from before the booking is the surplus's own. No other receipt repeats those units, or has repeated them.
-	cleared := max(0, explained-next.Units)
-	next.Units = max(0, next.Units-explained)
+	// A receipt from before the booking is the surplus's own, so no other receipt repeats those units.
+	cleared := max(0, backdated-next.Units)
+	next.Units = max(0, next.Units-backdated)
 	next.Doubled = clampUnits(next.Doubled-cleared+min(0, correction), 0, book)
 	return &next
 }

@@ -30,8 +30,9 @@ func (tx *txn) bookMovement(sh *shelf, account *int64, units int64, at state.Tim
 	}
 	if sh.row.Counted != 0 && at < sh.row.Counted {
 		tx.absorbIntoCount(sh, units)
-		if units > 0 && tx.c.Level() >= feature.CountEvidence {
-			sh.explained += units
+		if tx.c.Level() >= feature.CountEvidence {
+			// A removal adds to the count's surplus, as far as it explains no shortfall.
+			sh.backdated += max(units, -max(0, sh.row.Difference))
 		}
 		tx.recorder.noteBooking(sh, before, units, at, why)
 		return

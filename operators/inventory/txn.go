@@ -70,7 +70,7 @@ type shelf struct {
 	counted   bool  // in this call
 	carried   int64 // units that really came or left in this call, unlike corrections
 	carriedAt state.Time
-	explained int64 // units that this call has added before the last count, which has already booked them
+	backdated int64 // units that came or left before the last count, and change the surplus that it has booked
 }
 
 // rules are what policy and product say about an SKU.

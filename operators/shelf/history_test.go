@@ -125,6 +125,25 @@ func TestBackdatedReceiptExplainsASurplus(t *testing.T) {
 	}
 }
 
+func TestBackdatedMovementsThatCancelOutExplainNoSurplus(t *testing.T) {
+	s := openCountedStore(t, 8, 6)
+	s.stepClock(state.Hour)
+	before := operatortest.Envelope{Time: s.Rig.Now()}
+	s.units[0] += 10
+	for range 2 {
+		s.countDaily(readAll)
+	}
+	lines := []event.Line{{Line: 1, SKU: nameItem(0), Quantity: 5, UnitPrice: state.One}}
+	_, err := s.Rig.Tell("sale.completed",
+		&event.SaleCompleted{Receipt: "R1", Location: "M", Channel: "own_store", Currency: "EUR", Lines: lines}, before)
+	checkError(t, err)
+	_, err = s.Rig.Tell("stock.received",
+		&event.StockReceived{SKU: nameItem(0), Location: "M", Quantity: 5, Document: "other"}, before)
+	checkError(t, err)
+	s.receiveUnits(10)
+	s.checkPromises("after the surplus's receipt")
+}
+
 func TestCountDuringALateReceiptReleasesNothing(t *testing.T) {
 	s := openStoreWithSurplus(t, 4, 5)
 	s.startCount()
