@@ -86,6 +86,9 @@ func dropObjects(f *wire.Field) *wire.Field {
 // writePolicy writes a table of a policy's simple fields, and a heading for each of its objects.
 func (p *policiesPage) writePolicy(section *wire.Field) {
 	builtIn := policy.Default(section.Name)
+	if section.Name == policy.NameActions { // an upgrade changes this one too
+		builtIn = policy.NewClusterDefault(section.Name)
+	}
 	if builtIn == nil {
 		p.faults = append(p.faults, fmt.Errorf("the policy %s has no built-in version", section.Name))
 		return

@@ -1,6 +1,7 @@
 package action
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"slices"
@@ -55,7 +56,7 @@ type Candidate struct {
 	SKU     string            `v:"sku"`
 	Score   event.ActionScore `v:"score"`
 	For     state.Decimal     `v:"for"`     // the rule's offers that had a response, weighted by age
-	Against state.Decimal     `v:"against"` // and those that had none
+	Against state.Decimal     `v:"against"` // the rule's offers that had no response, weighted by age
 	Fate    string            `v:"fate"`    // offered, or why not
 }
 
@@ -69,20 +70,24 @@ type Level struct {
 // recordAnswer stops an alert's escalation and learns from its outcome. Only a purchase replaces an earlier outcome.
 func (o *Operator) recordAnswer(c operators.Context, e *event.AlertAnswered) error {
 	a, known := o.alerts.Get(c, e.Alert)
-	learnsLate := c.Level() >= feature.ResponseModels
-	isCorrection := learnsLate && e.Outcome == OutcomeBought && a.Outcome != OutcomeBought
+	hasModels := c.Level() >= feature.ResponseModels
+	isCorrection := hasModels && e.Outcome == OutcomeBought && a.Outcome != OutcomeBought
 	if !known || a.State == StateAnswered && !isCorrection || e.Outcome == "" && a.State != StateOpen {
 		return nil
+	}
+	staff := e.Staff
+	if a.State == StateAnswered {
+		staff = cmp.Or(staff, a.Staff)
 	}
 	if a.State == StateOpen {
 		o.escalateTimer.Clear(c, a.ID)
 	}
 	if a.State != StateWithdrawn {
-		a.State, a.Staff = StateAcknowledged, e.Staff
+		a.State, a.Staff = StateAcknowledged, staff
 	}
 	if e.Outcome != "" {
-		a.State, a.Staff, a.Outcome = StateAnswered, e.Staff, e.Outcome
-		if learnsLate {
+		a.State, a.Staff, a.Outcome = StateAnswered, staff, e.Outcome
+		if hasModels {
 			o.learnFromOutcome(c, a.ID, e.Outcome)
 		} else {
 			o.countLegacyOutcome(c, &a)
@@ -198,7 +203,7 @@ func (o *Operator) withdrawAlert(c operators.Context, id, reason string, causes 
 	a.State = StateWithdrawn
 	o.escalateTimer.Clear(c, id)
 	o.alerts.Put(c, id, &a)
-	o.learnFromWithdrawal(c, id)
+	o.learnFromWithdrawal(c, id, reason)
 	o.Withdrawn.Emit(c, c.Key(), &event.ActionWithdrawn{Customer: c.Key(), Action: a.Offer.Action, Alert: id, Reason: reason, Causes: causes})
 }
 

@@ -27,7 +27,7 @@ type candidate struct {
 	fate    string // empty while it can still be offered
 	limit   string // the cap or hold-out that has blocked it
 
-	isOpen     bool // it has an addressee, an item and a new cause, and is not known to be blocked
+	isPossible bool // it has an addressee, an item and a new cause, and is not known to be blocked
 	isBlocked  bool // it would have been offered, but is not allowed
 	isDeferred bool // quiet hours have postponed it
 }

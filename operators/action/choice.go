@@ -1,6 +1,9 @@
 package action
 
 import (
+	"strings"
+
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -14,7 +17,7 @@ import (
 // chooseAction returns the candidate to offer and the probability of that choice, or nil. It sets every candidate's
 // fate, and reports the suppressions.
 func (o *Operator) chooseAction(c operators.Context, tx *txn) (chosen *candidate, probability state.Decimal) {
-	best := o.findBest(c, tx)
+	best := o.judgeCandidates(c, tx)
 	chosen, probability = tx.exploreCandidates(best)
 	if chosen != nil {
 		if best != nil {
@@ -22,7 +25,7 @@ func (o *Operator) chooseAction(c operators.Context, tx *txn) (chosen *candidate
 		}
 		chosen.fate = fateOffered
 	}
-	deferredUntil := o.deferQuietOffers(c, tx)
+	deferredUntil := o.deferQuietOffers(c, tx, chosen != nil)
 	for i := range tx.candidates {
 		x := &tx.candidates[i]
 		if x.isDeferred {
@@ -34,12 +37,12 @@ func (o *Operator) chooseAction(c operators.Context, tx *txn) (chosen *candidate
 	return chosen, probability
 }
 
-// findBest returns the first allowed candidate that is better than doing nothing, or nil. It marks the better ones as
-// blocked.
-func (o *Operator) findBest(c operators.Context, tx *txn) (best *candidate) {
+// judgeCandidates sets the candidates' fates, and returns the first allowed one that is better than doing nothing, or
+// nil. It also keeps the record of an earlier offer that must never be repeated.
+func (o *Operator) judgeCandidates(c operators.Context, tx *txn) (best *candidate) {
 	for i := range tx.candidates {
 		x := &tx.candidates[i]
-		x.isOpen = x.fate == ""
+		x.isPossible = x.fate == ""
 		switch {
 		case x.fate == fateRepeated && x.rule.Once == event.OncePerCustomer:
 			last, _ := tx.findLastOffer(x)
@@ -50,16 +53,19 @@ func (o *Operator) findBest(c operators.Context, tx *txn) (best *candidate) {
 		case best != nil:
 			x.fate = fateWeaker
 			continue
-		case tx.isBelowThreshold(x):
+		case tx.level < feature.ResponseModels && tx.isBelowThreshold(x):
 			x.fate = ReasonNotWorthIt
 			continue
 		case x.fate == "":
 			x.fate, x.limit = tx.checkEligibility(x)
 		}
-		if x.fate == "" {
+		switch {
+		case x.fate != "":
+			x.isPossible, x.isBlocked = false, true
+		case tx.isBelowThreshold(x):
+			x.fate = ReasonNotWorthIt
+		default:
 			x.fate, best = fateOffered, x
-		} else {
-			x.isOpen, x.isBlocked = false, true
 		}
 	}
 	return best
@@ -112,7 +118,7 @@ func (tx *txn) findExplorationShare(best *candidate) (share state.Decimal, onlyR
 // mayExplore reports whether a candidate other than the best may be chosen at random. A rule whose context or lever is
 // 0 can never win, however much it learns.
 func (tx *txn) mayExplore(x *candidate) bool {
-	if !x.isOpen || x.rule.Purpose != event.PurposeMarketing || x.rule.Context == 0 || x.rule.Lever == 0 {
+	if !x.isPossible || x.rule.Purpose != event.PurposeMarketing || x.rule.Context == 0 || x.rule.Lever == 0 {
 		return false
 	}
 	reason, _ := tx.checkEligibility(x)
@@ -129,14 +135,27 @@ func (tx *txn) isPriorWorthIt(x *candidate) bool {
 // visitSource marks the triggers that are derived from beacon pings. Customers who arrive together share their ids.
 const visitSource = "visit"
 
-// drawLot returns an evenly distributed number from 0 to below 1. It depends only on the trigger, so replicas, replays
-// and backtests draw the same. All lines of an order share it, or else a long order would get many tries.
+// drawLot returns an evenly distributed number from 0 to below 1. It comes from the trigger's id, so replicas,
+// replays and backtests draw the same.
+//
+// All lines of an order share the number, or else a long order would get many tries. But once an offer has taken a
+// candidate away, the number must change. Otherwise the next line's choice would follow from that offer.
 func (tx *txn) drawLot() state.Decimal {
-	t := tx.trigger
-	h := lotHash(fnvOffset).addText(t.Kind).addText(t.Source).addText(t.ID).addText(tx.onlyRule)
-	if t.ID == "" || t.Source == visitSource {
+	t, id := tx.trigger, tx.trigger.ID
+	if t.Kind == event.FactShipped && t.Source == event.SourceAllocation { // its last part is the line's number
+		id = id[:strings.LastIndexByte(strings.TrimSuffix(id, "\x00"), 0)+1]
+	}
+	h := lotHash(fnvOffset).addText(t.Kind).addText(t.Source).addText(id).addText(tx.onlyRule)
+	if id == "" || t.Source == visitSource {
 		h = h.addText(tx.r.Key()).addNumber(uint64(t.Time))
 	}
+	var repeated uint64
+	for i := range tx.candidates {
+		if tx.candidates[i].fate == fateRepeated {
+			repeated++
+		}
+	}
+	h = h.addNumber(repeated).addNumber(tx.reachedCaps)
 	return state.Decimal(h.mixBits() % uint64(state.One))
 }
 

@@ -32,8 +32,9 @@ func (l *featureList) addFeature(name, value string, isTrait bool) {
 // collectFeatures lists the features of the customer and the trigger.
 func (tx *txn) collectFeatures() {
 	l, p := &tx.features, tx.profile
+	l.list = l.list[:0]
 	// The profile of a former id may lack an objection.
-	l.list, l.mayProfile = l.list[:0], isProfileOf(p, tx.r.Key()) && !tx.currentConsents().OptedOut()
+	l.mayProfile = isProfileOf(p, tx.r.Key()) && !tx.currentConsents().OptedOut()
 	if l.mayProfile {
 		l.addFeature(response.FeatureTier, p.Value.Tier, false)
 		l.addFeature(response.FeaturePhase, p.Value.Stage, false)
@@ -68,7 +69,8 @@ func (tx *txn) findCategory(x *candidate) string {
 	if sku == "" {
 		return category
 	}
-	return cmp.Or(cmp.Or(tx.o.Products.Get(tx.r, sku), noProduct).Category, category)
+	product := cmp.Or(tx.o.Products.Get(tx.r, sku), noProduct)
+	return cmp.Or(product.Category, category)
 }
 
 // predictResponse returns a candidate's propensity, and notes the counts behind it.

@@ -21,12 +21,12 @@ type Feedback struct {
 	Predicted   state.Decimal      `v:"predicted"`
 	Probability state.Decimal      `v:"probability"`
 	Offered     state.Time         `v:"offered"`
-	Valid       state.Time         `v:"valid"`
-	SKUs        []string           `v:"skus"` // that the offer names
+	ValidUntil  state.Time         `v:"valid_until"`
+	SKUs        []string           `v:"skus"` // the products that the offer names
 	IsMarketing bool               `v:"is_marketing"`
 
 	HasResponse bool       `v:"has_response"`
-	IsVoid      bool       `v:"is_void"` // it was withdrawn or not delivered, so it counts only with a response
+	IsVoid      bool       `v:"is_void"` // it had no chance, so it counts only with a response
 	Counted     state.Time `v:"counted"` // the log time of the expiry, or 0 before it
 }
 
@@ -49,8 +49,8 @@ func (o *Operator) awaitFeedback(c operators.Context, tx *txn, x *candidate, id 
 		return
 	}
 	f := &Feedback{Rule: e.Rule, Action: e.Action, Features: slices.Clone(tx.listFeatures(x)),
-		Predicted: e.Score.Propensity, Probability: e.Probability, Valid: e.Valid,
-		IsMarketing: x.rule.Purpose == event.PurposeMarketing}
+		Predicted: e.Score.Propensity, Probability: e.Probability,
+		ValidUntil: e.Valid, IsMarketing: x.rule.Purpose == event.PurposeMarketing}
 	f.Offered = max(tx.now, tx.trigger.Time) // a sale from a fast clock is no response to the offer that it triggers
 	if e.Facts.SKU != "" {
 		f.SKUs = append(make([]string, 0, 1+len(e.Facts.Others)), e.Facts.SKU)
@@ -97,9 +97,12 @@ func (o *Operator) learnFromOutcome(c operators.Context, id, outcome string) {
 	})
 }
 
-// learnFromWithdrawal keeps an offer that has ended early from counting as a non-response.
-func (o *Operator) learnFromWithdrawal(c operators.Context, id string) {
-	o.updateFeedback(c, id, func(f *Feedback) { f.IsVoid = true })
+// learnFromWithdrawal voids an offer that another has replaced, or whose product was bought before it was made. Other
+// withdrawn offers still count. Otherwise a rule that makes customers unsubscribe would look better for it.
+func (o *Operator) learnFromWithdrawal(c operators.Context, id, reason string) {
+	if reason == ReasonReassigned || reason == OutcomeBought {
+		o.updateFeedback(c, id, func(f *Feedback) { f.IsVoid = true })
+	}
 }
 
 // learnFromTrigger counts a purchase as a response, and ends the learning of a customer who objects to profiling.
@@ -122,7 +125,7 @@ func (o *Operator) learnFromTrigger(c operators.Context, e *event.OffersEnded) {
 // isResponse reports whether a purchase is a new response to an offer. Its own time decides, since a till may upload
 // it hours later. Marketing that names no product takes any purchase as a response.
 func (o *Operator) isResponse(r operators.Reader, f *Feedback, purchase *event.OffersEnded) bool {
-	if f.HasResponse || f.IsVoid || purchase.Bought <= f.Offered || purchase.Bought > f.Valid {
+	if f.HasResponse || f.IsVoid || purchase.Bought <= f.Offered || purchase.Bought > f.ValidUntil {
 		return false
 	}
 	if len(f.SKUs) == 0 {
@@ -144,7 +147,12 @@ func (o *Operator) dropFeedback(c operators.Context, id string) {
 	}
 }
 
-// awaitsResponse reports whether a purchase could still be a response to one of this id's offers.
+// awaitsResponse reports whether a purchase or an objection could still change what this id's offers teach.
 func (o *Operator) awaitsResponse(r operators.Reader) bool {
-	return o.feedback.HasRow(r, func(f *Feedback) bool { return f.Counted == 0 && !f.HasResponse && !f.IsVoid })
+	return o.feedback.HasRow(r, func(f *Feedback) bool { return f.Counted == 0 || !f.HasResponse && !f.IsVoid })
+}
+
+func (o *Operator) isUncounted(r operators.Reader, id string) bool {
+	f := o.feedback.Stored(r, id)
+	return f != nil && f.Counted == 0
 }

@@ -52,7 +52,7 @@ func (o *Operator) makeRoomForAlert(c operators.Context) {
 		return
 	}
 	rows := findSpareRows(c, o.alerts, maxAlerts, func(a *Alert) state.Time {
-		if a.isOpenAt(c.LogTime()) {
+		if a.isOpenAt(c.LogTime()) || o.isUncounted(c, a.ID) {
 			return a.Time + AlertsKept
 		}
 		return a.Time

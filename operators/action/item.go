@@ -144,8 +144,8 @@ func (o *Operator) requestStock(c operators.Context, tx *txn) bool {
 		operators.CountForgotten(c, "waiting_triggers", 1)
 		return false
 	}
-	w := &Waiting{Request: event.ActionTriggered{Trigger: *tx.trigger, Causes: tx.causes, Portrait: profile, Rule: tx.onlyRule, Complaint: tx.request.Complaint,
-		Deferred: tx.request.Deferred},
+	w := &Waiting{Request: event.ActionTriggered{Trigger: *tx.trigger, Causes: tx.causes, Portrait: profile,
+		Rule: tx.onlyRule, Complaint: tx.request.Complaint, Deferred: tx.request.Deferred},
 		Items: make([]StockLookup, len(tx.items)), NewAsked: int64(tx.newAsked)}
 	at, lat, lon := tx.customerPosition()
 	for i := range tx.items {

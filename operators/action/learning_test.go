@@ -153,10 +153,13 @@ func TestWhatAnOfferTeaches(t *testing.T) {
 	refuse := func(purpose string) step {
 		return func(c *campaign) { c.sendTrigger("ann", "consent.changed", refusePurpose(purpose)) }
 	}
-	acknowledge := func(c *campaign) { c.sendEvent("alert.acknowledged", &event.AlertAcknowledged{Alert: c.offers[0].id}) }
+	acknowledge := func(c *campaign) {
+		c.sendEvent("alert.acknowledged", &event.AlertAcknowledged{Alert: c.offers[0].id})
+	}
 	merge := func(c *campaign) {
 		c.sendEvent("customer.succeeded", &event.CustomerSucceeded{Customer: "anna", Former: "ann", Version: 1})
 	}
+	objectAsAnna := func(c *campaign) { c.sendTrigger("anna", "consent.changed", refusePurpose("profiling")) }
 	erase := func(c *campaign) { c.sendEvent("customer.erased", &event.CustomerErased{Customer: "ann"}) }
 	for _, x := range []struct {
 		name, about       string
@@ -180,7 +183,9 @@ func TestWhatAnOfferTeaches(t *testing.T) {
 		{"a purchase after the expiry", "", []step{buy("ann", "cup", 2*state.Hour)}, 1, 0},
 		{"a purchase before the offer", "", []step{buy("ann", "cup", -state.Minute), expire}, 0, 0},
 		{"a purchase after a merge", "", []step{acknowledge, merge, buy("anna", "cup", state.Minute), expire}, 1, 1},
-		{"consent withdrawn", "", []step{refuse("marketing"), expire}, 0, 0},
+		{"consent withdrawn", "", []step{refuse("marketing"), expire}, 1, 0},
+		{"a late upload after a merge", "", []step{expire, merge, buy("anna", "cup", state.Minute)}, 1, 1},
+		{"an objection after a merge", "", []step{report("bought"), merge, objectAsAnna, expire}, 0, 0},
 		{"an objection to profiling", "", []step{report("bought"), refuse("profiling"), expire}, 0, 0},
 		{"an erasure", "", []step{report("bought"), erase, expire}, 0, 0},
 	} {
@@ -280,7 +285,8 @@ func TestOffersAreAsLikelyAsTheySay(t *testing.T) {
 		{"a rule below doing nothing", setShare(30), []event.ActionRule{best, second, weak, disabled},
 			map[string]float64{"best": 0.8, "second": 0.1, "weak": 0.1}},
 		{"only that rule", setShare(30), []event.ActionRule{weak}, map[string]float64{"weak": 0.3}},
-		{"a hold-out", holdOutSecond, []event.ActionRule{best, second, third}, map[string]float64{"best": 0.85, "third": 0.15}},
+		{"a hold-out", holdOutSecond, []event.ActionRule{best, second, third},
+			map[string]float64{"best": 0.85, "third": 0.15}},
 		{"service first", setShare(100), []event.ActionRule{best, service}, map[string]float64{"service": 1}},
 		{"no exploration", setShare(0), []event.ActionRule{best, second}, map[string]float64{"best": 1}},
 	} {
@@ -290,6 +296,22 @@ func TestOffersAreAsLikelyAsTheySay(t *testing.T) {
 			checkProbabilities(t, c.sendScans(1000), 1000, x.want)
 		})
 	}
+}
+
+func TestSecondLineOfAnOrderDrawsAgain(t *testing.T) {
+	c := startCampaign(t, feature.Newest, 1)
+	c.publishPolicy(func(p *event.ActionPolicy) { p.Exploration = &event.Exploration{Share: state.One / 2} },
+		newRule("a", 30), newRule("b", 20), newRule("c", 10))
+	offers := c.sendScans(600, func(e *event.ActionTriggered) {
+		e.Trigger.Items = []event.FactItem{{SKU: "pot", Quantity: 1}, {SKU: "cup", Quantity: 1}}
+	})
+	var afterA []campaignOffer
+	for pair := range slices.Chunk(offers, 2) {
+		if pair[0].Rule == "a" {
+			afterA = append(afterA, pair[1])
+		}
+	}
+	checkProbabilities(t, afterA, max(300, len(afterA)), map[string]float64{"b": 0.75, "c": 0.25})
 }
 
 func TestExplorationKeepsToConsentAndCaps(t *testing.T) {

@@ -28,11 +28,12 @@ func (tx *txn) findLegacyPropensity(c *candidate) state.Decimal {
 	if p := tx.o.Propensities.Get(tx.r, rates.PropensityKey(r.Action, tx.propensitySegment())); p != nil {
 		c.learned = rates.Counts{For: p.For, Against: p.Against}
 	}
-	return c.learned.Mean(rates.Counts{For: r.Propensity * priorWeight, Against: (state.One - r.Propensity) * priorWeight})
+	prior := rates.Counts{For: r.Propensity * priorWeight, Against: (state.One - r.Propensity) * priorWeight}
+	return c.learned.Mean(prior)
 }
 
 func (o *Operator) chooseLegacyAction(c operators.Context, tx *txn) *candidate {
-	best := o.findBest(c, tx)
+	best := o.judgeCandidates(c, tx)
 	for i := range tx.candidates {
 		if x := &tx.candidates[i]; x.isBlocked {
 			o.suppressAction(c, tx, x, 0)

@@ -41,7 +41,8 @@ type Operator struct {
 	Learned       operators.Out[event.ActionLearned]   `name:"action.learned"` // key [rates.PropensityKey]
 	Sold          operators.Out[event.ItemSold]        `name:"item.sold"`      // key category
 
-	Observed operators.Out[response.Observation] `name:"response.observed" since:"feature.ResponseModels"` // key [response.Key]
+	// Its key is a [response.Key].
+	Observed operators.Out[response.Observation] `name:"response.observed" since:"feature.ResponseModels"`
 
 	// To topics, keyed by customer. One stage must number all records of a key on a topic,
 	// which is the only reason why identity alerts pass through here.

@@ -20,9 +20,9 @@ import (
 const maxDeferred = 16
 
 // deferQuietOffers postpones the candidates that only quiet hours have blocked. It marks them, and returns when they
-// are evaluated again.
-func (o *Operator) deferQuietOffers(c operators.Context, tx *txn) (due state.Time) {
-	if tx.level < feature.DeferredOffers || !slices.ContainsFunc(tx.candidates, isQuiet) {
+// are evaluated again. A trigger that has an offer already gets no marketing later.
+func (o *Operator) deferQuietOffers(c operators.Context, tx *txn, hasOffer bool) (due state.Time) {
+	if tx.level < feature.DeferredOffers || !slices.ContainsFunc(tx.candidates, isInQuietHours) {
 		return 0
 	}
 	wait, jitter := tx.findQuietEnd()
@@ -32,8 +32,10 @@ func (o *Operator) deferQuietOffers(c operators.Context, tx *txn) (due state.Tim
 		x := &tx.candidates[i]
 		// A timer never fires exactly on time.
 		latest := tx.triggerTime() + x.rule.Valid - state.Minute
-		if x.fate == ReasonQuiet && latest >= earliest {
-			waiting, due = append(waiting, x), min(due, latest)
+		isSurplus := hasOffer && x.rule.Purpose == event.PurposeMarketing
+		if x.fate == ReasonQuiet && latest >= earliest && !isSurplus {
+			waiting = append(waiting, x)
+			due = min(due, latest)
 		}
 	}
 	if len(waiting) == 0 {
@@ -41,12 +43,14 @@ func (o *Operator) deferQuietOffers(c operators.Context, tx *txn) (due state.Tim
 	}
 	// Triggers with the same cause would lead to one offer, so the newest replaces the others.
 	row := boundedRowKey("", waiting[0].cause)
-	if o.reminders.Stored(c, row) == nil && !o.hasRoomToDefer(c) {
+	before := o.reminders.Stored(c, row)
+	if before == nil && !o.hasRoomToDefer(c) || before != nil && before.Trigger.Time > tx.trigger.Time {
 		return 0
 	}
 	r := &event.Reminder{Rule: waiting[0].rule.Rule, Trigger: trimTrigger(tx.trigger), Causes: tx.causes, Due: due}
 	for _, x := range waiting {
-		x.isDeferred, r.Deferred = true, append(r.Deferred, x.rule.Rule)
+		x.isDeferred = true
+		r.Deferred = append(r.Deferred, x.rule.Rule)
 	}
 	o.reminders.Put(c, row, r)
 	o.remindTimer.Set(c, row, due)
@@ -54,7 +58,7 @@ func (o *Operator) deferQuietOffers(c operators.Context, tx *txn) (due state.Tim
 	return due
 }
 
-func isQuiet(x candidate) bool { return x.fate == ReasonQuiet }
+func isInQuietHours(x candidate) bool { return x.fate == ReasonQuiet }
 
 func isDeferred(r *event.Reminder) bool { return len(r.Deferred) > 0 }
 
@@ -72,7 +76,9 @@ func (o *Operator) dropOutdatedDeferrals(c operators.Context, e *event.OffersEnd
 	tx.loadRules(o, c, c.Level())
 	for _, row := range o.reminders.KeysWhere(c, isDeferred) {
 		r, _ := o.reminders.Get(c, row)
-		left := slices.DeleteFunc(slices.Clone(r.Deferred), func(rule string) bool { return tx.isOutdated(rule, &r.Trigger, e) })
+		left := slices.DeleteFunc(slices.Clone(r.Deferred), func(rule string) bool {
+			return o.isOutdated(c, findRule(tx.actions, rule), &r.Trigger, e)
+		})
 		switch {
 		case len(left) == 0:
 			o.remindTimer.Clear(c, row)
@@ -84,15 +90,23 @@ func (o *Operator) dropOutdatedDeferrals(c operators.Context, e *event.OffersEnd
 	}
 }
 
-// isOutdated reports whether e ends a rule's deferred offer for a trigger.
-func (tx *txn) isOutdated(rule string, trigger *event.Fact, e *event.OffersEnded) bool {
-	if e.Reason == ReasonResolved {
-		return e.Case != "" && trigger.Case == e.Case && trigger.Kind != "service.resolved"
+func findRule(p *event.ActionPolicy, name string) *event.ActionRule {
+	for i := range p.Rules {
+		if p.Rules[i].Rule == name {
+			return &p.Rules[i]
+		}
 	}
-	i := slices.IndexFunc(tx.actions.Rules, func(r event.ActionRule) bool { return r.Rule == rule })
-	if i < 0 || e.Bought <= trigger.Time {
+	return nil
+}
+
+// isOutdated reports whether e ends a rule's deferred offer for a trigger. The rule is nil if it has been deleted.
+func (o *Operator) isOutdated(r operators.Reader, rule *event.ActionRule, trigger *event.Fact,
+	e *event.OffersEnded) bool {
+	switch {
+	case e.Reason == ReasonResolved:
+		return e.Case != "" && trigger.Case == e.Case && trigger.Kind != "service.resolved"
+	case rule == nil || rule.Purpose != event.PurposeMarketing || e.Bought <= trigger.Time:
 		return false
 	}
-	r := &tx.actions.Rules[i]
-	return r.Purpose == event.PurposeMarketing && r.About == ""
+	return rule.About == "" || rule.About == event.AboutTrigger && o.isBoughtIn(r, trigger.SKU, e.SKUs)
 }

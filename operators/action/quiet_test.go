@@ -29,7 +29,8 @@ func TestQuietHoursDeferAnOfferThatIsStillValid(t *testing.T) {
 		c.passTime(45 * state.Minute) // so that the jitter is not 0
 		c.sendTrigger("ann", "code.scanned", func(e *event.ActionTriggered) { e.Trigger.Time = night })
 		c.passTime(state.Day)
-		if len(c.suppressed) != 1 || (c.suppressed[0].DeferredUntil != 0) != x.isDeferred || (len(c.offers) == 1) != x.isDeferred {
+		if len(c.suppressed) != 1 || (c.suppressed[0].DeferredUntil != 0) != x.isDeferred ||
+			(len(c.offers) == 1) != x.isDeferred {
 			t.Fatalf("%+v: suppressions = %+v, with %d offers", x, c.suppressed, len(c.offers))
 		}
 		if !x.isDeferred {
@@ -52,7 +53,8 @@ func TestWhatEndsADeferredOffer(t *testing.T) {
 		{"a purchase", "sale.completed", buySKU("cup", night+state.Minute), "[care]"},
 		{"an earlier purchase", "sale.completed", buySKU("cup", noon), "[coupon care]"},
 		{"a refusal", "consent.changed", refusePurpose("marketing"), "[care]"},
-		{"the case's resolution", "service.resolved", func(e *event.ActionTriggered) { e.Trigger.Case = "K1" }, "[coupon]"},
+		{"the case's resolution", "service.resolved",
+			func(e *event.ActionTriggered) { e.Trigger.Case = "K1" }, "[coupon]"},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			care := newLastingRule("care", 20, state.Day)
@@ -101,4 +103,43 @@ func TestFloodAtNightDropsNoReminder(t *testing.T) {
 	if n := len(c.offers); n != 17 || c.offers[n-1].Rule != "later" || c.suppressed[16].DeferredUntil != 0 {
 		t.Errorf("%d offers; want 16 deferred ones, and then the reminder", n)
 	}
+}
+
+func TestBoughtProductIsNotOfferedInTheMorning(t *testing.T) {
+	for bought, want := range map[string]int{"pot": 0, "cup": 1} {
+		rule := newLastingRule("coupon", 20, state.Day)
+		rule.About = event.AboutTrigger
+		c := runRules(t, rule)
+		c.passTime(night - noon)
+		c.sendTrigger("ann", "code.scanned", func(e *event.ActionTriggered) { e.Trigger.SKU = "pot" })
+		c.passTime(state.Minute)
+		c.sendTrigger("ann", "sale.completed", buySKU(bought, night+state.Minute))
+		c.passTime(state.Day)
+		if len(c.offers) != want {
+			t.Errorf("after buying a %s: %d offers; want %d", bought, len(c.offers), want)
+		}
+	}
+}
+
+func TestDeferredOfferGoesToOnePerson(t *testing.T) {
+	for isSplit, want := range map[bool]string{true: "ann", false: "bob"} {
+		c := runRules(t, newLastingRule("coupon", 20, state.Day))
+		c.passTime(night - noon)
+		c.sendTrigger("ann", "code.scanned")
+		c.sendEvent("customer.succeeded",
+			&event.CustomerSucceeded{Customer: "bob", Former: "ann", Version: 1, Split: isSplit})
+		c.sendTrigger("bob", "customer.regrouped")
+		c.passTime(state.Day)
+		if len(c.offers) != 1 || c.offers[0].Customer != want {
+			t.Errorf("split %t: offers = %+v; want one for %s", isSplit, c.offers, want)
+		}
+	}
+}
+
+func TestLosingRuleIsRetriedAfterQuietHours(t *testing.T) {
+	c := runRules(t, newLastingRule("weak", 1, state.Day))
+	c.passTime(night - noon)
+	c.sendScans(500)
+	c.passTime(12 * state.Hour)
+	checkProbabilities(t, c.offers, 500, map[string]float64{"weak": 0.08})
 }

@@ -71,7 +71,7 @@ func (o *Operator) addReminder(c operators.Context, r *event.Reminder) (another 
 	for part := int64(0); ; part++ {
 		t := &r.Trigger
 		row := boundedRowKey(r.Rule, t.Source, cmp.Or(t.Order, t.ID), r.Awaits, strconv.FormatInt(int64(r.Due), 36), strconv.FormatInt(part, 36))
-		if isDeferred(r) { // it has no items to share a row for
+		if isDeferred(r) { // deferred triggers never share a row
 			row = boundedRowKey(row, t.Kind, t.SKU, t.Case)
 		}
 		before, known := o.reminders.Get(c, row)

@@ -129,6 +129,9 @@ func (o *Operator) handOver(c operators.Context, head *Head, to string, version 
 	})
 	e.Zone = head.Zone
 	o.reminders.Each(c, "", func(_ string, r *event.Reminder) {
+		if isDeferred(r) && head.SurvivorID == "" { // after a split, both people would get the offer
+			return
+		}
 		if len(e.Reminders) == maxRemindersHanded {
 			some := part()
 			some.Reminders, e.Reminders = e.Reminders, nil

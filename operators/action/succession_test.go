@@ -160,8 +160,9 @@ func TestAliasIsKeptWhileItHasOffers(t *testing.T) {
 			n.Tell("customer.succeeded", &event.CustomerSucceeded{Customer: fmt.Sprint("c", i+1), Former: fmt.Sprint("c", i), Version: int64(i + 1)})
 			n.Settle()
 		}
-		for i := range aliases {
+		for i := range aliases + 1 {
 			happen("c3", "sale.completed", fmt.Sprint("sale", i))
+			n.Now += state.Day // the withdrawn offer is counted when it expires
 		}
 		withdrawn := false
 		for _, r := range n.Records {

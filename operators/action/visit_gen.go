@@ -244,12 +244,12 @@ func (x *Review) Visit(v state.Visitor) {
 func (x *Feedback) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(12).String(x.Rule).String(x.Action).Structs(e, len(x.Features), func(i int) state.Visitable { return &x.Features[i] }).Int(int64(x.Predicted)).
-			Int(int64(x.Probability)).Int(int64(x.Offered)).Int(int64(x.Valid)).Strings(e, x.SKUs).Bool(x.IsMarketing).Bool(x.HasResponse).Bool(x.IsVoid).
+			Int(int64(x.Probability)).Int(int64(x.Offered)).Int(int64(x.ValidUntil)).Strings(e, x.SKUs).Bool(x.IsMarketing).Bool(x.HasResponse).Bool(x.IsVoid).
 			Int(int64(x.Counted)))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Rule).String(&x.Action)
 		state.VisitStructs(v, "features", &x.Features)
-		d.Fields(4).Int((*int64)(&x.Predicted)).Int((*int64)(&x.Probability)).Int((*int64)(&x.Offered)).Int((*int64)(&x.Valid))
+		d.Fields(4).Int((*int64)(&x.Predicted)).Int((*int64)(&x.Probability)).Int((*int64)(&x.Offered)).Int((*int64)(&x.ValidUntil))
 		state.VisitStrings(v, "skus", &x.SKUs)
 		d.Fields(4).Bool(&x.IsMarketing).Bool(&x.HasResponse).Bool(&x.IsVoid).Int((*int64)(&x.Counted))
 	} else if b, ok := v.(*state.SizeBound); ok {
@@ -261,7 +261,7 @@ func (x *Feedback) Visit(v state.Visitor) {
 		v.Decimal("predicted", &x.Predicted)
 		v.Decimal("probability", &x.Probability)
 		v.Time("offered", &x.Offered)
-		v.Time("valid", &x.Valid)
+		v.Time("valid_until", &x.ValidUntil)
 		state.VisitStrings(v, "skus", &x.SKUs)
 		v.Bool("is_marketing", &x.IsMarketing)
 		v.Bool("has_response", &x.HasResponse)

@@ -16,7 +16,8 @@ func newCompetingActions(names ...string) *event.PolicyPublished {
 	p := newBuiltIn(policy.NameActions)
 	p.Actions.Rules, p.Actions.Caps, p.Actions.Exploration = nil, nil, &event.Exploration{Share: state.One / 2}
 	for _, name := range names {
-		p.Actions.Rules = append(p.Actions.Rules, event.ActionRule{Rule: name, Action: name, Purpose: event.PurposeMarketing,
+		p.Actions.Rules = append(p.Actions.Rules, event.ActionRule{
+			Rule: name, Action: name, Purpose: event.PurposeMarketing,
 			On: []string{"cart.added"}, To: event.ToCustomer, Once: event.OncePerTrigger, Valid: 30 * state.Second,
 			Propensity: state.One / 2, Context: state.One, Lever: state.One})
 	}
@@ -52,7 +53,8 @@ func TestUnchangedTrialRepeatsLearnedChoices(t *testing.T) {
 		source := runIgnoredCampaign(t, groups, clock).openSource()
 		got, err := runBacktest(t.Context(), newQuestion(newCompetingActions("first", "second")), source)
 		must(t, err)
-		must(t, compareLines(listDecisions(got.trials[0], "action.offered"), listDecisions(got.history, "action.offered")))
+		want := listDecisions(got.history, "action.offered")
+		must(t, compareLines(listDecisions(got.trials[0], "action.offered"), want))
 		learned := listPropensities(got.trials[0], "second")
 		if len(learned) < 10 || learned[len(learned)-1] >= learned[0] {
 			t.Errorf("%s clock: propensities = %v; want them to fall", clock, learned)

@@ -24,8 +24,8 @@ var (
 		proposals.StageCatchment, proposals.StageWorklist, ordering.StageStatistics,
 	}
 	// actionStages read stock, but change no order.
-	actionStages = []string{customers.StageAction, customers.StageAlert, customers.StagePropensity, customers.StageBestseller,
-		customers.StageResponse}
+	actionStages = []string{customers.StageAction, customers.StageAlert, customers.StagePropensity,
+		customers.StageBestseller, customers.StageResponse}
 )
 
 func listUnreadStages(comparesActions, replaysSeveralGroups bool) []string {

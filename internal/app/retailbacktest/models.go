@@ -19,9 +19,9 @@ import (
 // History applies each entry first, and that entry may change a model. So a trial that reads a model for the same trigger
 // as history gets exactly what history got. For any other trigger it gets the model as it is after the entry.
 type recordedModels struct {
-	stage    *topology.Stage // history's
+	stage    *topology.Stage // of history's plan
 	operator *action.Operator
-	cores    backtest.Cores // history's; nil until a step has ended
+	cores    backtest.Cores // of history; nil until a step has ended
 	reads    map[modelRead][]*response.Model
 	taken    map[trialRead]int // how many of those reads each trial has repeated
 }
@@ -76,6 +76,8 @@ func (m *recordedModels) repeatRead(t trialRead, own *response.Model) (model *re
 	if m.cores == nil {
 		return own
 	}
-	m.cores.Any().ReadKey(m.stage, t.read.customer, func(r operators.Reader) { model = m.operator.Models.Get(r, t.read.key) })
+	m.cores.Any().ReadKey(m.stage, t.read.customer, func(r operators.Reader) {
+		model = m.operator.Models.Get(r, t.read.key)
+	})
 	return model
 }

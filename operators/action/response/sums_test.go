@@ -100,7 +100,8 @@ func TestWeightsHalveWithTimeAndEvidence(t *testing.T) {
 			m.addEvidence(newOffer(true, nil))
 		}
 		now := start + x.days*state.Day
-		if got := float64(m.advanceDay(now)) / float64(state.One); math.Abs(got-x.want) > 0.002 || m.Day != int64(now/state.Day) {
+		got := float64(m.advanceDay(now)) / float64(state.One)
+		if math.Abs(got-x.want) > 0.002 || m.Day != int64(now/state.Day) {
 			t.Errorf("%+v: factor = %.3f, on day %d", x, got, m.Day)
 		}
 	}
