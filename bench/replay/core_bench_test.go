@@ -51,7 +51,7 @@ type loadRounds interface {
 type eventMaker func(n int) (eventType string, payload state.Visitable)
 
 var eventLoads = slices.Concat(orderLoads, listBidLoads(), listChainLoads(), listDeadlineLoads(), listTradeLoads(),
-	streamLoads, tagLoads)
+	streamLoads, tagLoads, offerLoads)
 
 var orderLoads = []eventLoad{
 	orderLoad{skus: 2000, places: 8, lines: 1}.buildLoad("plain"),
