@@ -27,7 +27,7 @@ const (
 	baselineLevel = 7
 )
 
-// product is this build's decoder and the shipped operators, as a new cluster of one group with default policies.
+// product is this build's decoder and the shipped operators, as a new cluster with default policies.
 type product struct {
 	rig        *operatortest.Rig
 	pseudonyms *wire.Pseudonymiser
@@ -40,10 +40,10 @@ func newProduct(level uint64) (*product, error) {
 	if err != nil {
 		return nil, err
 	}
-	return newProductOf(level, plan)
+	return newProductOf(level, 1, plan)
 }
 
-func newProductOf(level uint64, plan *topology.Plan, formats ...wire.Format) (*product, error) {
+func newProductOf(level uint64, raftGroups int, plan *topology.Plan, formats ...wire.Format) (*product, error) {
 	key, err := wire.ParseKey(strings.Repeat("5a", wire.MinKeyBytes))
 	if err != nil {
 		return nil, err
@@ -52,7 +52,7 @@ func newProductOf(level uint64, plan *topology.Plan, formats ...wire.Format) (*p
 	if err != nil {
 		return nil, err
 	}
-	rig, err := operatortest.NewRigAt(level, 1, plan, state.TimeOf(seasonStart))
+	rig, err := operatortest.NewRigAt(level, raftGroups, plan, state.TimeOf(seasonStart))
 	if err != nil {
 		return nil, err
 	}

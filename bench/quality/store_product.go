@@ -70,7 +70,7 @@ func newStoreRun(level uint64, h *storeHistory) (*storeRun, error) {
 	}
 	r := &storeRun{plan: plan, level: level, devices: map[string]string{}, seen: newObservations()}
 	r.watchVisits()
-	if r.product, err = newProductOf(level, plan, tagreport.Format()); err != nil {
+	if r.product, err = newProductOf(level, 1, plan, tagreport.Format()); err != nil {
 		return nil, err
 	}
 	r.rig.LetIdle()
