@@ -86,7 +86,7 @@ func (r *offerRun) noteOffer(record *operators.Record) {
 	if !isOffer {
 		return
 	}
-	noted := offerRecord{id: record.ID, action: e.Action}
+	noted := offerRecord{id: record.ID, action: e.Action, probability: float64(e.Probability) / float64(state.One)}
 	for _, cause := range e.Causes {
 		r.records[cause] = append(r.records[cause], noted)
 	}
