@@ -17,12 +17,16 @@ import (
 	"anabranch.dev/topology/retail/outline"
 )
 
-// A day's triggers come one second apart. Its conversions follow them all, and its other offers expire before the next
-// day. So a learner gets feedback once a day.
+// A day's conversions follow all its triggers, and its other offers expire before the next day. So a learner gets
+// feedback once a day.
 const (
 	triggersAt    = 10 * time.Hour
 	conversionsAt = 12 * time.Hour
 	offerValidity = 6 * state.Hour
+
+	// The triggers of one minute have the same time. Raft groups exchange watermarks whenever the clock moves,
+	// which would otherwise take most of the run's CPU time.
+	triggersPerMinute = 100
 )
 
 // offerRun sends an audience's events to the product, and notes the offers.
@@ -162,8 +166,10 @@ func (r *offerRun) sendTriggers(triggers []trigger) error {
 	if err := r.advanceClock(time.Duration(triggers[0].Day)*day + triggersAt); err != nil {
 		return err
 	}
-	for _, t := range triggers {
-		r.rig.Skip(state.Second)
+	for i, t := range triggers {
+		if i%triggersPerMinute == 0 {
+			r.rig.Skip(state.Minute)
+		}
 		scan := object{"code": "poster", "customer": []object{buildLoyaltyCard(t.Customer)}}
 		if err := r.sendNow(t.ID, "code.scanned", scan); err != nil {
 			return err
