@@ -88,7 +88,7 @@ func (o *Operator) recordAnswer(c operators.Context, e *event.AlertAnswered) err
 	if e.Outcome != "" {
 		a.State, a.Staff, a.Outcome = StateAnswered, staff, e.Outcome
 		if hasModels {
-			o.learnFromOutcome(c, a.ID, e.Outcome)
+			o.openFeedback().learnFromOutcome(c, a.ID, e.Outcome)
 		} else {
 			o.countLegacyOutcome(c, &a)
 		}
@@ -174,7 +174,8 @@ func (o *Operator) endAliasOffers(c operators.Context, e *event.OffersEnded) err
 // endOffers withdraws obsolete offers here and at all aliases. e.Names lists the ids already
 // visited: after splits and merges, aliases can form a cycle.
 func (o *Operator) endOffers(c operators.Context, e *event.OffersEnded) {
-	o.learnFromTrigger(c, e) // first, because a withdrawn offer takes no purchase as its response
+	// This comes first, because a withdrawn offer takes no purchase as its response.
+	o.openFeedback().learnFromTrigger(c, e, func(sku string) bool { return o.isBoughtIn(c, sku, e.SKUs) })
 	o.withdrawAlerts(c, e)
 	o.dropOutdatedDeferrals(c, e)
 	if len(e.SKUs) > 0 {
@@ -203,7 +204,7 @@ func (o *Operator) withdrawAlert(c operators.Context, id, reason string, causes 
 	a.State = StateWithdrawn
 	o.escalateTimer.Clear(c, id)
 	o.alerts.Put(c, id, &a)
-	o.learnFromWithdrawal(c, id, reason)
+	o.openFeedback().learnFromWithdrawal(c, id, reason)
 	o.Withdrawn.Emit(c, c.Key(), &event.ActionWithdrawn{Customer: c.Key(), Action: a.Offer.Action, Alert: id, Reason: reason, Causes: causes})
 }
 
@@ -229,6 +230,11 @@ func (o *Operator) withdrawalReason(r operators.Reader, a *Alert, e *event.Offer
 		}
 	}
 	return ""
+}
+
+// isBoughtIn reports whether a purchase has an SKU, or another size of it.
+func (o *Operator) isBoughtIn(r operators.Reader, sku string, bought []string) bool {
+	return slices.Contains(bought, sku) || o.isOtherSizeOfAny(r, sku, bought)
 }
 
 // Review records that somebody was asked whether two customers are one person.

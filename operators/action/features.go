@@ -3,9 +3,7 @@ package action
 import (
 	"cmp"
 
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/action/response"
-	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/rates"
 	"anabranch.dev/state"
 )
@@ -75,16 +73,16 @@ func (tx *txn) findCategory(x *candidate) string {
 
 // predictResponse returns a candidate's propensity, and notes the counts behind it.
 func (tx *txn) predictResponse(x *candidate) state.Decimal {
-	model := tx.o.findModel(tx.r, tx.trigger, response.Key(x.rule.Rule, x.rule.Action))
+	model := tx.findModel(response.Key(x.rule.Rule, x.rule.Action))
 	if model != nil {
 		x.learned = rates.Counts{For: model.Responses, Against: model.Offers - model.Responses}
 	}
 	return model.Predict(x.rule.Propensity, tx.listFeatures(x))
 }
 
-func (o *Operator) findModel(r operators.Reader, trigger *event.Fact, key string) *response.Model {
-	if o.FindModel != nil {
-		return o.FindModel(r, trigger, key)
+func (tx *txn) findModel(key string) *response.Model {
+	if tx.o.FindModel != nil {
+		return tx.o.FindModel(tx.r, tx.trigger, key)
 	}
-	return o.Models.Get(r, key)
+	return tx.o.Models.Get(tx.r, key)
 }

@@ -43,8 +43,19 @@ func (f *Feedback) countOutcome() (offers, responses int64) {
 	return 1, 0
 }
 
+// feedbackLog keeps the feedback of a customer's offers, and reports it to the models.
+type feedbackLog struct {
+	rows        operators.Table[Feedback]
+	expiryTimer operators.Timer
+	observed    operators.Out[response.Observation]
+}
+
+func (o *Operator) openFeedback() feedbackLog {
+	return feedbackLog{o.feedback, o.expiryTimer, o.Observed}
+}
+
 // awaitFeedback remembers a new offer until it expires. Nothing is learned from a customer who objects to profiling.
-func (o *Operator) awaitFeedback(c operators.Context, tx *txn, x *candidate, id string, e *event.ActionOffered) {
+func (l feedbackLog) awaitFeedback(c operators.Context, tx *txn, x *candidate, id string, e *event.ActionOffered) {
 	if !tx.features.mayProfile {
 		return
 	}
@@ -58,31 +69,31 @@ func (o *Operator) awaitFeedback(c operators.Context, tx *txn, x *candidate, id 
 			f.SKUs = append(f.SKUs, e.Facts.Others[i].SKU)
 		}
 	}
-	o.feedback.Put(c, id, f)
+	l.rows.Put(c, id, f)
 	// An offer can be valid for as long as its row is kept.
-	o.expiryTimer.Set(c, id, min(e.Valid, c.LogTime()+AlertsKept-state.Hour))
+	l.expiryTimer.Set(c, id, min(e.Valid, c.LogTime()+AlertsKept-state.Hour))
 }
 
 // countExpiredOffer lets the model count an offer, with or without a response.
 func (o *Operator) countExpiredOffer(c operators.Context, id string) error {
-	o.updateFeedback(c, id, func(f *Feedback) { f.Counted = c.LogTime() })
+	o.openFeedback().updateFeedback(c, id, func(f *Feedback) { f.Counted = c.LogTime() })
 	return nil
 }
 
 // updateFeedback changes an offer's feedback, if it has any, and sends the model the difference.
-func (o *Operator) updateFeedback(c operators.Context, id string, change func(*Feedback)) {
-	f, known := o.feedback.Get(c, id)
+func (l feedbackLog) updateFeedback(c operators.Context, id string, change func(*Feedback)) {
+	f, known := l.rows.Get(c, id)
 	if !known {
 		return
 	}
 	offersBefore, responsesBefore := f.countOutcome()
 	change(&f)
-	o.feedback.Put(c, id, &f)
+	l.rows.Put(c, id, &f)
 	offers, responses := f.countOutcome()
 	if offers == offersBefore && responses == responsesBefore {
 		return
 	}
-	o.Observed.Emit(c, response.Key(f.Rule, f.Action), &response.Observation{
+	l.observed.Emit(c, response.Key(f.Rule, f.Action), &response.Observation{
 		Rule: f.Rule, Action: f.Action, Features: f.Features, Offered: f.Offered, Counted: f.Counted,
 		Predicted: f.Predicted, Probability: f.Probability,
 		Offers: offers - offersBefore, Responses: responses - responsesBefore,
@@ -90,8 +101,8 @@ func (o *Operator) updateFeedback(c operators.Context, id string, change func(*F
 }
 
 // learnFromOutcome takes a reported outcome. No other outcome takes a response back.
-func (o *Operator) learnFromOutcome(c operators.Context, id, outcome string) {
-	o.updateFeedback(c, id, func(f *Feedback) {
+func (l feedbackLog) learnFromOutcome(c operators.Context, id, outcome string) {
+	l.updateFeedback(c, id, func(f *Feedback) {
 		f.HasResponse = f.HasResponse || outcome == OutcomeBought
 		f.IsVoid = f.IsVoid || outcome == OutcomeNotMet
 	})
@@ -99,60 +110,56 @@ func (o *Operator) learnFromOutcome(c operators.Context, id, outcome string) {
 
 // learnFromWithdrawal voids an offer that another has replaced, or whose product was bought before it was made. Other
 // withdrawn offers still count. Otherwise a rule that makes customers unsubscribe would look better for it.
-func (o *Operator) learnFromWithdrawal(c operators.Context, id, reason string) {
+func (l feedbackLog) learnFromWithdrawal(c operators.Context, id, reason string) {
 	if reason == ReasonReassigned || reason == OutcomeBought {
-		o.updateFeedback(c, id, func(f *Feedback) { f.IsVoid = true })
+		l.updateFeedback(c, id, func(f *Feedback) { f.IsVoid = true })
 	}
 }
 
 // learnFromTrigger counts a purchase as a response, and ends the learning of a customer who objects to profiling.
-func (o *Operator) learnFromTrigger(c operators.Context, e *event.OffersEnded) {
-	if !o.feedback.HasRows(c) {
+// hasSKU tells which products a purchase has.
+func (l feedbackLog) learnFromTrigger(c operators.Context, e *event.OffersEnded, hasSKU func(sku string) bool) {
+	if !l.rows.HasRows(c) {
 		return
 	}
 	switch {
 	case e.Reason == OutcomeBought:
-		for _, id := range o.feedback.KeysWhere(c, func(f *Feedback) bool { return o.isResponse(c, f, e) }) {
-			o.updateFeedback(c, id, func(f *Feedback) { f.HasResponse = true })
+		for _, id := range l.rows.KeysWhere(c, func(f *Feedback) bool { return f.isResponse(e.Bought, hasSKU) }) {
+			l.updateFeedback(c, id, func(f *Feedback) { f.HasResponse = true })
 		}
 	case e.Reason == ReasonConsent && event.ConsentsAt(c.Level(), e.Consents).OptedOut():
-		for _, id := range o.feedback.Keys(c, "") {
-			o.dropFeedback(c, id)
+		for _, id := range l.rows.Keys(c, "") {
+			l.dropFeedback(c, id)
 		}
 	}
 }
 
 // isResponse reports whether a purchase is a new response to an offer. Its own time decides, since a till may upload
 // it hours later. Marketing that names no product takes any purchase as a response.
-func (o *Operator) isResponse(r operators.Reader, f *Feedback, purchase *event.OffersEnded) bool {
-	if f.HasResponse || f.IsVoid || purchase.Bought <= f.Offered || purchase.Bought > f.ValidUntil {
+func (f *Feedback) isResponse(bought state.Time, hasSKU func(sku string) bool) bool {
+	if f.HasResponse || f.IsVoid || bought <= f.Offered || bought > f.ValidUntil {
 		return false
 	}
 	if len(f.SKUs) == 0 {
 		return f.IsMarketing
 	}
-	return slices.ContainsFunc(f.SKUs, func(sku string) bool { return o.isBoughtIn(r, sku, purchase.SKUs) })
-}
-
-// isBoughtIn reports whether a purchase has an SKU, or another size of it.
-func (o *Operator) isBoughtIn(r operators.Reader, sku string, bought []string) bool {
-	return slices.Contains(bought, sku) || o.isOtherSizeOfAny(r, sku, bought)
+	return slices.ContainsFunc(f.SKUs, hasSKU)
 }
 
 // dropFeedback forgets an offer. The model keeps what it has already counted.
-func (o *Operator) dropFeedback(c operators.Context, id string) {
-	if o.feedback.Stored(c, id) != nil {
-		o.expiryTimer.Clear(c, id)
-		o.feedback.Delete(c, id)
+func (l feedbackLog) dropFeedback(c operators.Context, id string) {
+	if l.rows.Stored(c, id) != nil {
+		l.expiryTimer.Clear(c, id)
+		l.rows.Delete(c, id)
 	}
 }
 
 // awaitsResponse reports whether a purchase or an objection could still change what this id's offers teach.
-func (o *Operator) awaitsResponse(r operators.Reader) bool {
-	return o.feedback.HasRow(r, func(f *Feedback) bool { return f.Counted == 0 || !f.HasResponse && !f.IsVoid })
+func (l feedbackLog) awaitsResponse(r operators.Reader) bool {
+	return l.rows.HasRow(r, func(f *Feedback) bool { return f.Counted == 0 || !f.HasResponse && !f.IsVoid })
 }
 
-func (o *Operator) isUncounted(r operators.Reader, id string) bool {
-	f := o.feedback.Stored(r, id)
+func (l feedbackLog) isUncounted(r operators.Reader, id string) bool {
+	f := l.rows.Stored(r, id)
 	return f != nil && f.Counted == 0
 }

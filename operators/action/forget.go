@@ -52,7 +52,7 @@ func (o *Operator) makeRoomForAlert(c operators.Context) {
 		return
 	}
 	rows := findSpareRows(c, o.alerts, maxAlerts, func(a *Alert) state.Time {
-		if a.isOpenAt(c.LogTime()) || o.isUncounted(c, a.ID) {
+		if a.isOpenAt(c.LogTime()) || o.openFeedback().isUncounted(c, a.ID) {
 			return a.Time + AlertsKept
 		}
 		return a.Time
@@ -60,7 +60,7 @@ func (o *Operator) makeRoomForAlert(c operators.Context) {
 	for _, id := range rows {
 		o.escalateTimer.Clear(c, id)
 		o.alerts.Delete(c, id)
-		o.dropFeedback(c, id)
+		o.openFeedback().dropFeedback(c, id)
 	}
 	operators.CountForgotten(c, "customer_alerts", len(rows))
 }

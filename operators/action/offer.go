@@ -82,7 +82,7 @@ func (o *Operator) offerAction(c operators.Context, tx *txn, x *candidate, proba
 	o.makeRoomForAlert(c)
 	o.alerts.Put(c, id, a)
 	if tx.level >= feature.ResponseModels {
-		o.awaitFeedback(c, tx, x, id, e)
+		o.openFeedback().awaitFeedback(c, tx, x, id, e)
 	}
 	if len(a.Escalation) > 0 {
 		o.escalateTimer.Set(c, id, tx.now+a.Escalation[0].After)

@@ -44,7 +44,7 @@ func (o *Operator) deferQuietOffers(c operators.Context, tx *txn, hasOffer bool)
 	// Triggers with the same cause would lead to one offer, so the newest replaces the others.
 	row := boundedRowKey("", waiting[0].cause)
 	before := o.reminders.Stored(c, row)
-	if before == nil && !o.hasRoomToDefer(c) || before != nil && before.Trigger.Time > tx.trigger.Time {
+	if before == nil && !tx.hasRoomToDefer() || before != nil && before.Trigger.Time > tx.trigger.Time {
 		return 0
 	}
 	r := &event.Reminder{Rule: waiting[0].rule.Rule, Trigger: trimTrigger(tx.trigger), Causes: tx.causes, Due: due}
@@ -62,8 +62,8 @@ func isInQuietHours(x candidate) bool { return x.fate == ReasonQuiet }
 
 func isDeferred(r *event.Reminder) bool { return len(r.Deferred) > 0 }
 
-func (o *Operator) hasRoomToDefer(r operators.Reader) bool {
-	return o.reminders.Count(r) < maxReminders && len(o.reminders.KeysWhere(r, isDeferred)) < maxDeferred
+func (tx *txn) hasRoomToDefer() bool {
+	return tx.o.reminders.Count(tx.r) < maxReminders && len(tx.o.reminders.KeysWhere(tx.r, isDeferred)) < maxDeferred
 }
 
 // dropOutdatedDeferrals drops the deferred offers that a trigger would have withdrawn if they had been made. Only

@@ -202,7 +202,8 @@ func mergeContacts(c operators.Context, a, b []event.Contact) []event.Contact {
 func (o *Operator) isIdleAlias(c operators.Context, head *Head) bool {
 	return c.Level() >= feature.IdleAliases && head.SurvivorID != "" && head.PendingHandovers == 0 &&
 		!o.relatedIDs.HasRow(c, func(x *RelatedID) bool { return x.Alias }) &&
-		!o.alerts.HasRow(c, func(a *Alert) bool { return a.isOpenAt(c.LogTime()) }) && !o.awaitsResponse(c) &&
+		!o.alerts.HasRow(c, func(a *Alert) bool { return a.isOpenAt(c.LogTime()) }) &&
+		!o.openFeedback().awaitsResponse(c) &&
 		!o.reminders.HasRow(c, func(r *event.Reminder) bool { return r.Awaits != "" })
 }
 
