@@ -32,6 +32,7 @@ var homes = map[string][]string{
 	"github.com/jedib0t/go-pretty/v6":         {"internal/app/cli/ui", "internal/app/cli/retailcmd"},
 	"github.com/schollz/progressbar/v3":       {"internal/app/cli/ui"},
 	"github.com/nyaruka/phonenumbers":         {"connectors/wire"},
+	"github.com/x-way/crawlerdetect":          {"connectors/wire/internal/crawler/..."},
 	"github.com/HdrHistogram/hdrhistogram-go": {"bench/..."},
 	"github.com/anishathalye/porcupine":       {"internal/testing/linearizability"},
 }

@@ -51,6 +51,11 @@ func (r Record) IsReplayed() bool { return r.tx.decoder.replays }
 // KeepsKeys reports whether names must stay as they are sent: see [Decoder.KeepKeysIf].
 func (r Record) KeepsKeys() bool { return r.tx.decoder.keepsKeys() }
 
+// HasLevel reports whether a feature level is active: see [Decoder.FollowLevel].
+func (r Record) HasLevel(level int) bool {
+	return r.tx.decoder.readLevel == nil || r.tx.decoder.readLevel() >= level
+}
+
 // KnowsType reports whether the decoder has an event type of that name.
 func (r Record) KnowsType(name []byte) bool { return r.tx.kindOf(name) != nil }
 

@@ -6,7 +6,9 @@ import (
 
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/document"
+	"anabranch.dev/connectors/wire/internal/crawler"
 	"anabranch.dev/connectors/wire/internal/notation"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )
@@ -18,6 +20,9 @@ type analyticsCall struct {
 	unreadable string // a member that should hold JSON and doesn't
 
 	linksUser bool // its identifiers are linked even if the event is of no use
+
+	userAgent string
+	isFromApp bool // or from a server: not from a tracker in a web page
 
 	id, source, time             string
 	times                        callTimes // from which time is found
@@ -57,6 +62,14 @@ func (c *analyticsCall) readAsLanding() {
 	}
 }
 
+// isFromCrawler does not take an app's or a server's HTTP library for a crawler.
+func (c *analyticsCall) isFromCrawler() bool {
+	if c.isFromApp {
+		return crawler.IsListedWebCrawler(c.userAgent)
+	}
+	return crawler.IsListed(c.userAgent)
+}
+
 // decodeCall returns a call's first event, and adds the others as its siblings.
 func decodeCall(r wire.Record, call *analyticsCall) operators.Event {
 	if field := r.FindDryRun(); field != "" {
@@ -64,6 +77,8 @@ func decodeCall(r wire.Record, call *analyticsCall) operators.Event {
 	}
 	call.id, call.time = cmp.Or(call.id, string(r.HeaderID())), call.times.findEventTime(arrivalTime(r))
 	switch {
+	case call.isFromCrawler() && r.HasLevel(feature.EarnedValue):
+		return ignoreCall(r, call, "its user agent is a known crawler")
 	case call.unreadable != "":
 		return rejectCall(r, call, wire.CodeMalformedJSON, call.unreadable)
 	case call.sentName == "":

@@ -2,7 +2,8 @@
 // of Snowplow, and the rows of REES46's clickstream.
 //
 // It only translates. Each becomes one of our events in JSON, which package wire then validates and
-// pseudonymises like any other. A call that is of no use here is counted and ignored.
+// pseudonymises like any other. A call that is of no use here is counted and ignored, and so is
+// a crawler's.
 //
 // What a tracker in a browser sends never becomes an order or a return, because anybody can forge it.
 // Dead letters show the sender's name of an event only if that cannot be a person's.

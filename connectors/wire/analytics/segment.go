@@ -101,6 +101,8 @@ func readSegment(root document.Loose) *analyticsCall {
 	if channel := properties.FindText("channel"); !slices.Contains(segmentPlatforms, document.FoldName(channel)) {
 		c.channel = channel
 	}
+	c.userAgent = context.FindText("userAgent")
+	c.isFromApp = c.userAgent != "" && isSegmentApp(root, context)
 	if name == segmentTrack {
 		c.sentName = root.FindText("event")
 		c.analyticsEvent = cmp.Or(segmentEvents[document.FoldName(c.sentName)], c.analyticsEvent)
@@ -112,6 +114,19 @@ func readSegment(root document.Loose) *analyticsCall {
 		c.subjects = properties.FindMember("products").ListItems()
 	}
 	return c
+}
+
+// isSegmentApp reports whether a call comes from an app or a server. RudderStack says so in the channel. Segment often
+// only names its library.
+func isSegmentApp(root, context document.Loose) bool {
+	switch root.FindText("channel") {
+	case "web", "browser":
+		return false
+	case "mobile", "app", "server":
+		return true
+	}
+	library := context.FindMember("library").FindText("name")
+	return library != "" && library != "analytics.js"
 }
 
 // segmentCampaign reads context.campaign, which the browser's library fills from the page's address, or else that

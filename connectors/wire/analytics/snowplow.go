@@ -36,6 +36,7 @@ func decodeSnowplow(r wire.Record, typeName []byte) (operators.Event, bool) {
 // snowplowColumns are the columns of an enriched row that are read. The last is the row's last.
 var snowplowColumns = [...]string{
 	3: "collector_tstamp", 4: "dvce_created_tstamp", 5: "event", 6: "event_id", 12: "user_id", 15: "domain_userid", 29: "page_url",
+	1: "platform", 77: "useragent",
 	47: "mkt_medium", 48: "mkt_source", 51: "mkt_campaign",
 	52: "contexts", 58: "unstruct_event", 119: "dvce_sent_tstamp", 123: "domain_sessionid", 124: "derived_tstamp",
 	126: "event_name", 130: "true_tstamp",
@@ -109,6 +110,8 @@ func readSnowplow(root document.Loose) *analyticsCall {
 			{"account", account}, {"email", user.FindText("email")},
 		},
 	}
+	c.userAgent = root.FindText("useragent", "ua")
+	c.isFromApp = c.userAgent != "" && cmp.Or(root.FindText("platform", "p"), "web") != "web"
 	// Snowplow has no identify call. After a login, every event names the user.
 	c.linksUser = account != "" || user.FindText("email") != ""
 	c.utm = cmp.Or(wire.NewUTM(root.FindText("mkt_campaign"), root.FindText("mkt_source"), root.FindText("mkt_medium")), wire.ReadUTM(c.url))
