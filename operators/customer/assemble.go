@@ -37,6 +37,7 @@ func (tx *txn) assemble(o *Operator) {
 	tx.converter = currencyConverter{
 		call: c, histories: &tx.histories, totals: &tx.totals, rateMissing: o.RateMissing,
 		ratesTimer: o.ratesTimer, exchangeRates: o.ExchangeRates, conversions: o.conversions,
+		currencyUsed: o.CurrencyUsed, unconverted: o.Unconverted,
 	}
 	tx.journeys = journeyStore{call: c, credit: &o.Credit, locations: o.Locations, staff: o.Staff, journeys: o.journeys}
 	tx.brands = brandKeeper{call: c, Keeper: brandrecord.Keeper{

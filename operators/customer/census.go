@@ -85,7 +85,7 @@ func (c *Census) readRecord(members []resident, founder *resident) *Record {
 		}
 	}
 	x.whole = c.fold.Finish(c.view.policies.value)
-	x.Facts = x.whole.Reconcile()
+	x.Facts = x.whole.Reconcile(c.view.policies.value)
 	x.PurchaseDays, _ = x.Facts.CountPurchaseDays()
 	return x
 }
@@ -101,7 +101,7 @@ func (x *Record) NarrowTo(store *brandrecord.Store, brands []string) *Record {
 	for _, part := range narrow.parts {
 		fold.AddPartial(part)
 	}
-	narrow.Facts = fold.Finish(x.view.policies.value).Reconcile()
+	narrow.Facts = fold.Finish(x.view.policies.value).Reconcile(x.view.policies.value)
 	narrow.PurchaseDays, _ = narrow.Facts.CountPurchaseDays()
 	return narrow
 }

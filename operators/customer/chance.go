@@ -48,7 +48,7 @@ func (o *Operator) answerSurvey(c operators.Context, q *calibration.Question) er
 	for _, key := range founders {
 		id := o.members.Stored(c, key).OwnID
 		fold := tx.profiles.foldCustomer(id, tx.roster.relevantMembers(id))
-		fold.VisitPastChances(q.Model.PurchaseModel(), q.Until, tally.AddCase)
+		fold.VisitPastChances(q.Model.PurchaseModel(), q.Until, tx.policies.value, tally.AddCase)
 	}
 	if len(tally.Bands) > 0 {
 		o.AnswerSurvey.Emit(c, q.Surveyor, &tally)

@@ -127,6 +127,7 @@ func (er *eraser) emptyMember(key string, m Member) {
 	er.guard.consents.storeHandedConsents(key, withdrawals)
 	m.TimelineRows, m.Consents, m.Whereabouts = 0, int64(len(withdrawals)), Whereabouts{}
 	m.Tier, m.Stage, m.Strategy = "", "", ""
+	m.IsTierEarned = false
 	er.roster.members.Set(er.c, key, m)
 	if er.large != nil {
 		er.large.Dirty = true

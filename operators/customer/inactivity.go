@@ -47,19 +47,21 @@ type valuer struct {
 }
 
 // valueCustomer values a customer as of the watermark, and schedules the next check. The result is valid
-// until the next valuation.
-func (vl *valuer) valueCustomer(id string, list []resident, fold *profile.PartialProfile) *profile.Inactivity {
+// until the next valuation. legacy is nil unless the customer has a tier from before feature.EarnedValue.
+func (vl *valuer) valueCustomer(id string, list []resident,
+	fold *profile.PartialProfile) (s *profile.Inactivity, legacy *event.CustomerValue) {
 	newest := fold.Newest
 	check, _ := vl.inactivityChecks.Get(vl.c, id)
 	before, tier := check, check.Tier
-	if i := founderIndex(list, id); i >= 0 && newest >= check.Since { // active, or active again
+	i := founderIndex(list, id)
+	if i >= 0 && newest >= check.Since { // active, or active again
 		tier = list[i].Tier
 		vl.policies.value.ShareStages(list[i].Stages)
 	}
-	s := &vl.valuation
+	s = &vl.valuation
 	s.StartAtNewestFact(id, fold, tier, vl.policies.value)
 	if newest == 0 || s.Value.Stage == "" && tier == "" { // no engagement yet
-		return s
+		return s, nil
 	}
 	now := newest
 	if vl.c.LogTime()-newest >= profile.InactivityStep-state.Hour { // the watermark is at most minutes later
@@ -83,7 +85,10 @@ func (vl *valuer) valueCustomer(id string, list []resident, fold *profile.Partia
 	if check != before {
 		vl.storeCheck(id, &check)
 	}
-	return s
+	if i >= 0 && vl.hasLegacyTier(&list[i].Member) {
+		legacy = vl.valueByLegacyRules(id, fold, tier, now)
+	}
+	return s, legacy
 }
 
 // rewindTier precedes an imported fact. A customer is valued as of today after each, but their tier depends on the one

@@ -47,6 +47,9 @@ type Member struct {
 	UnlinkedAt state.Time `v:"unlinked_at" since:"feature.Subjects" rare:"true"`
 
 	Retention *Retention `v:"retention" since:"feature.Retention" rare:"true"`
+
+	// IsTierEarned says that Tier is above the lowest, and was valued at feature.EarnedValue; see legacy_tier.go.
+	IsTierEarned bool `v:"tier_earned" since:"feature.EarnedValue" rare:"true"`
 }
 
 // MostBytes implements operators.Sized.
@@ -58,6 +61,9 @@ func (m *Member) MostBytes() int {
 	}
 	if m.IsFirstIndirect || m.ContestedSince != 0 || m.LacksRetailerEvent || m.WasSplitOff || len(m.Splits) > 0 {
 		n += 30 + 24*len(m.Splits)
+	}
+	if m.IsTierEarned {
+		n += 12
 	}
 	if m.UnlinkedAt != 0 {
 		n += 12

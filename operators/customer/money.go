@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
@@ -19,6 +20,8 @@ type currencyConverter struct {
 	totals    *runningTotals
 
 	rateMissing   operators.Out[event.ExchangeRateMissing]
+	currencyUsed  operators.Out[reference.CurrencyUsed]
+	unconverted   operators.Broadcast[reference.UnconvertedCurrencies]
 	ratesTimer    operators.Timer
 	exchangeRates operators.Broadcast[event.ExchangeRate]
 	conversions   operators.Table[profile.Conversions]
@@ -48,6 +51,9 @@ func (cv *currencyConverter) convertFact(key string, f *event.Fact) *event.Fact 
 	if !profile.IsPurchaseOrRefund(f) {
 		return f
 	}
+	if cv.c.Level() >= feature.EarnedValue {
+		cv.reportCurrency(f.Currency)
+	}
 	stored := cv.findConversions(key)
 	if stored == nil && home == "" {
 		return f
@@ -69,6 +75,14 @@ func (cv *currencyConverter) convertFact(key string, f *event.Fact) *event.Fact 
 		cv.conversions.Set(cv.c, key, all)
 	}
 	return converted.Fact
+}
+
+// reportCurrency sends what the alert about mixed currencies needs to know, unless that is known already.
+func (cv *currencyConverter) reportCurrency(currency string) {
+	used := reference.CurrencyUsed{Currency: currency, HasHomeCurrency: cv.policies.value.Currency != ""}
+	if cv.unconverted.Get(cv.r, reference.CurrenciesKey).IsChangedBy(used) {
+		cv.currencyUsed.Emit(cv.c, reference.CurrenciesKey, new(used))
+	}
 }
 
 // findRate returns the rate of a day. Without a home currency all amounts count at face value.

@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
@@ -89,4 +91,45 @@ func shopInCurrency(t *testing.T, plan *topology.Plan, seed uint64, currency str
 		values = append(values, operatortest.Print(&view.(*customer.View).Profile.Value))
 	}
 	return values
+}
+
+func TestMixedCurrenciesRaiseAnAlert(t *testing.T) {
+	rig, err := operatortest.NewRigAt(feature.EarnedValue-1, 2, planOf(t), start)
+	must := (&observer{t: t}).must
+	must(nil, err)
+	var alerts []string
+	rig.Emitted = func(r *operators.Record) {
+		if a, isAlert := r.Payload.Value.(*event.MasterDataAlert); isAlert {
+			alerts = append(alerts, fmt.Sprint(a.Kind, a.Names))
+		}
+	}
+	buyers := 0
+	sell := func(currencies string, want ...string) {
+		t.Helper()
+		alerts = nil
+		for currency := range strings.SplitSeq(currencies, " ") {
+			buyers++
+			f := event.Fact{Kind: "sale.completed", Time: rig.Now(), SKU: "A", Amount: state.One, Currency: currency}
+			who := []event.Identifier{{Type: "email", Value: fmt.Sprint(buyers)}}
+			must(rig.Tell("person.told", &event.ActivityRecorded{Identifiers: who, Fact: f}, operatortest.Envelope{}))
+		}
+		must(rig.Step(2 * state.Day))
+		if !slices.Equal(alerts, want) {
+			t.Errorf("sales in %s raise %q; want %q", currencies, alerts, want)
+		}
+	}
+	setHome := func(currency string) {
+		must(rig.Tell("home", &event.ValuePolicy{Currency: currency}, operatortest.Envelope{}))
+	}
+	sell("EUR USD")
+	must(nil, rig.Raise(feature.EarnedValue))
+	sell("EUR EUR")
+	sell("IDR", "mixed_currencies[EUR IDR]")
+	sell("IDR EUR")
+	sell("CHF", "mixed_currencies[CHF EUR IDR]")
+	setHome("EUR")
+	sell("USD EUR")
+	setHome("")
+	sell("EUR")
+	sell("IDR", "mixed_currencies[EUR IDR]")
 }

@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/reference"
 )
 
 // Operator is the stage of homes. Its key is the smallest identifier key in the home.
@@ -37,6 +38,9 @@ type Operator struct {
 	Counted       operators.Out[event.OrdersCounted]     `name:"orders.counted"` // to the location
 
 	RateMissing operators.Out[event.ExchangeRateMissing] `name:"exchange_rate.missing" since:"feature.HomeCurrency"` // to the pair of currencies
+
+	CurrencyUsed operators.Out[reference.CurrencyUsed]                `name:"currency.used" since:"feature.EarnedValue"`
+	Unconverted  operators.Broadcast[reference.UnconvertedCurrencies] `name:"unconverted_currencies"`
 
 	SaleLed   operators.Out[event.SaleLed]         `name:"sale.led" since:"feature.ServiceRouting" shared:"true"` // to the service desk
 	Segmented operators.Out[livesegment.Segmented] `name:"customer.segmented" since:"feature.Segments"`           // to the memberships

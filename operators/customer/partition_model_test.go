@@ -324,6 +324,7 @@ func answers(set []happening, strict bool) map[string]who {
 	}
 	customers, _ := identity.Partition(links, members, g)
 	result, rules := map[string]who{}, profile.NewValueRules(&event.Policy{Name: policy.NameValue, Value: plainValue()})
+	rules = rules.LegacyRules() // the rigs run at early levels
 	for _, c := range customers {
 		all := &profile.PartialProfile{}
 		for _, key := range c.Members {

@@ -31,9 +31,9 @@ type publisher struct {
 // or the new value may call for an action.
 func (pb *publisher) publishCustomer(id string, membersChanged bool, trigger *event.Fact, causes ...string) *profile.Inactivity {
 	list := pb.roster.relevantMembers(id)
-	now := pb.valuer.valueCustomer(id, list, pb.profiles.foldCustomer(id, list))
+	now, legacy := pb.valuer.valueCustomer(id, list, pb.profiles.foldCustomer(id, list))
 	newest := now.NewestFact()
-	changed, reason := pb.reporter.publishValuation(list, membersChanged, now, newest != 0)
+	changed, reason := pb.reporter.publishValuation(list, membersChanged, now, legacy)
 	if pb.policies.segments.policy.Version > 0 {
 		pb.segments.followSegments(id, list, segmentReason(membersChanged, trigger))
 	}

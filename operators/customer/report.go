@@ -17,18 +17,28 @@ type reporter struct {
 }
 
 // publishValuation publishes new stages and a new value, and stores them in the founder. See
-// emitValue for the results.
-func (rp *reporter) publishValuation(list []resident, membersChanged bool, now *profile.Inactivity, hasFacts bool) (changed bool, reason string) {
+// emitValue for the results, and valueCustomer for legacy.
+func (rp *reporter) publishValuation(list []resident, membersChanged bool, now *profile.Inactivity,
+	legacy *event.CustomerValue) (changed bool, reason string) {
 	i := founderIndex(list, now.Value.Customer)
 	if i < 0 { // the founder is still moving in
 		return false, ""
 	}
 	m := &list[i]
 	counted, emitted := rp.updateStages(m, now.Stages), false
-	if hasFacts {
+	tier, stage, strategy := m.Tier, m.Stage, m.Strategy
+	if now.NewestFact() != 0 {
 		emitted, changed, reason = rp.emitValue(m, membersChanged, &now.Value)
 	}
-	if counted || emitted {
+	if changed && legacy != nil {
+		before := event.CustomerValue{Tier: tier, Stage: stage, Strategy: strategy}
+		changed, reason = limitToLegacyChange(rp.policies.value, &before, legacy, reason)
+	}
+	wasEarned := m.IsTierEarned
+	if emitted || legacy != nil {
+		m.IsTierEarned = rp.isTierEarned(&now.Value, legacy != nil)
+	}
+	if counted || emitted || m.IsTierEarned != wasEarned {
 		rp.roster.members.Set(rp.c, m.key, m.Member)
 	}
 	return changed, reason

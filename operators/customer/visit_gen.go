@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
@@ -73,6 +74,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Counted = operators.Emits[event.OrdersCounted](d, "orders.counted")
 	o.RateMissing = operators.Emits[event.ExchangeRateMissing](d, "exchange_rate.missing")
 	o.RateMissing.Since = feature.HomeCurrency
+	o.CurrencyUsed = operators.Emits[reference.CurrencyUsed](d, "currency.used")
+	o.CurrencyUsed.Since = feature.EarnedValue
 	o.SaleLed = operators.Emits[event.SaleLed](d, "sale.led")
 	o.SaleLed.Since = feature.ServiceRouting
 	o.Segmented = operators.Emits[livesegment.Segmented](d, "customer.segmented")
@@ -91,6 +94,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Handover = operators.On(d, "member.handed", o.receiveHandover)
 	o.Walked = operators.On(d, "segments.due", o.reviewForWalk)
 	o.Walked.Since = feature.Segments
+	o.Unconverted = operators.Reads[reference.UnconvertedCurrencies](d, "unconverted_currencies")
 	o.Requests.Declare(d)
 	o.Successions.Declare(d)
 	o.Credit.Declare(d)
@@ -462,15 +466,18 @@ func (x *Member) Visit(v state.Visitor) {
 		e.End(e.Fields(16).String(x.OwnID).Int(int64(x.FirstSeen)).String(x.Customer).Bool(x.Published).String(x.AliasOf).Int(x.Version).String(x.Tier).String(x.Stage).
 			String(x.Strategy).Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).Bool(x.Identified).Int(x.TimelineRows).Int(x.Consents).
 			Struct(e, &x.Whereabouts).Int(x.Moves).Bool(x.Erased))
-		if e.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil) {
+		if e.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned) {
 			e.End(e.Fields(1).Optional(e, x.Following != nil, x.Following))
 		}
-		if e.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil) {
+		if e.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned) {
 			e.End(e.Fields(7).Bool(x.IsFirstIndirect).Int(int64(x.FirstDirect)).Int(int64(x.ContestedSince)).Bool(x.LacksRetailerEvent).Bool(x.WasSplitOff).
 				Structs(e, len(x.Splits), func(i int) state.Visitable { return &x.Splits[i] }).Int(int64(x.UnlinkedAt)))
 		}
-		if e.Level() >= feature.Retention && (x.Retention != nil) {
+		if e.Level() >= feature.Retention && (x.Retention != nil || x.IsTierEarned) {
 			e.End(e.Fields(1).Optional(e, x.Retention != nil, x.Retention))
+		}
+		if e.Level() >= feature.EarnedValue && (x.IsTierEarned) {
+			e.End(e.Fields(1).Bool(x.IsTierEarned))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).String(&x.OwnID).Int((*int64)(&x.FirstSeen)).String(&x.Customer).Bool(&x.Published).String(&x.AliasOf).Int(&x.Version).String(&x.Tier).
@@ -490,17 +497,23 @@ func (x *Member) Visit(v state.Visitor) {
 		if d.Level() >= feature.Retention && d.VisitsRare(false) {
 			state.VisitOptional(v, "retention", &x.Retention)
 		}
+		if d.Level() >= feature.EarnedValue && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsTierEarned)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(88+len(x.OwnID)+len(x.Customer)+len(x.AliasOf)+len(x.Tier)+len(x.Stage)+len(x.Strategy)).
 			AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).AddStruct(true, &x.Whereabouts)
-		if b.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil) {
+		if b.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned) {
 			b.Add(5).AddStruct(x.Following != nil, x.Following)
 		}
-		if b.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil) {
+		if b.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned) {
 			b.Add(35).AddStructs(len(x.Splits), func(i int) state.Visitable { return &x.Splits[i] })
 		}
-		if b.Level() >= feature.Retention && (x.Retention != nil) {
+		if b.Level() >= feature.Retention && (x.Retention != nil || x.IsTierEarned) {
 			b.Add(5).AddStruct(x.Retention != nil, x.Retention)
+		}
+		if b.Level() >= feature.EarnedValue && (x.IsTierEarned) {
+			b.Add(1)
 		}
 	} else {
 		v.String("name", &x.OwnID)
@@ -519,10 +532,10 @@ func (x *Member) Visit(v state.Visitor) {
 		state.VisitStruct(v, "stay", &x.Whereabouts)
 		v.Int("moves", &x.Moves)
 		v.Bool("erased", &x.Erased)
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned) {
 			state.VisitOptional(v, "following", &x.Following)
 		}
-		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil) {
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned) {
 			v.Bool("first_indirect", &x.IsFirstIndirect)
 			v.Time("first_direct", &x.FirstDirect)
 			v.Time("contested", &x.ContestedSince)
@@ -531,8 +544,11 @@ func (x *Member) Visit(v state.Visitor) {
 			state.VisitStructs(v, "splits", &x.Splits)
 			v.Time("unlinked_at", &x.UnlinkedAt)
 		}
-		if v.Level() >= feature.Retention && state.VisitsRare(v, x.Retention != nil) {
+		if v.Level() >= feature.Retention && state.VisitsRare(v, x.Retention != nil || x.IsTierEarned) {
 			state.VisitOptional(v, "retention", &x.Retention)
+		}
+		if v.Level() >= feature.EarnedValue && state.VisitsRare(v, x.IsTierEarned) {
+			v.Bool("tier_earned", &x.IsTierEarned)
 		}
 	}
 }

@@ -102,6 +102,12 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Claimed.Since = feature.SharedGTINs
 	o.earlyClaims = operators.Keeps[EarlyClaims](d, "early_claims", operators.MaxRows(1), operators.Lifetime(state.Day))
 	o.codeCheck = operators.OnTimer(d, "code_check", operators.LogClock, o.checkCode)
+	o.CurrencyUsed = operators.On(d, "currency.used", o.noteCurrency)
+	o.CurrencyUsed.Since = feature.EarnedValue
+	o.Unconverted = operators.Publishes[UnconvertedCurrencies](d, "unconverted_currencies")
+	o.Unconverted.Since = feature.EarnedValue
+	o.currencies = operators.Keeps[UnconvertedCurrencies](d, "currencies", operators.MaxRows(1))
+	o.currencyCheck = operators.OnTimer(d, "currency_check", operators.LogClock, o.checkCurrencies)
 	o.surveyCheck = operators.OnTimer(d, "survey_check", operators.LogClock, o.checkSurvey)
 	o.productQuery = operators.Answers(d, "product", o.answerProduct)
 	o.rehearsalQuery = operators.Answers(d, "rehearsal", o.rehearseImport)
@@ -117,6 +123,7 @@ type OperatorShared struct {
 	Gates           operators.Publication[Gate]
 	RateMissing     operators.In[event.ExchangeRateMissing]
 	AlertRegistered operators.Out[event.AlertRegistered]
+	CurrencyUsed    operators.In[CurrencyUsed]
 	Described       operators.Out[event.ProductDescribed]
 	DeletionChanged operators.Out[DeletionChanged]
 }
@@ -127,6 +134,7 @@ func OperatorSharedOf(o *Operator) OperatorShared {
 		o.Gates,
 		o.RateMissing,
 		o.AlertRegistered,
+		o.CurrencyUsed,
 		o.Described,
 		o.DeletionChanged,
 	}
@@ -144,6 +152,29 @@ func (x *Reported) Visit(v state.Visitor) {
 		state.VisitStrings(v, "names", &x.Names)
 		v.String("used", &x.Used)
 		v.String("alert", &x.Alert)
+	}
+}
+
+func (x *CurrencyUsed) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Currency).Bool(x.HasHomeCurrency))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Currency).Bool(&x.HasHomeCurrency)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6 + len(x.Currency))
+	} else {
+		v.String("currency", &x.Currency)
+		v.Bool("has_home_currency", &x.HasHomeCurrency)
+	}
+}
+
+func (x *UnconvertedCurrencies) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Strings(e, x.Currencies))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStrings(x.Currencies)
+	} else {
+		state.VisitStrings(v, "currencies", &x.Currencies)
 	}
 }
 

@@ -53,7 +53,7 @@ const ChanceDays = 30
 // PurchaseChance returns the chance that a customer buys within [ChanceDays] of a time. The model
 // says nothing before their first purchase, and the result is then 0.
 func PurchaseChance(parts []*PartialProfile, now state.Time, r *ValueRules, m *event.PurchaseModel) (_ state.Decimal, hasBought bool) {
-	p := foldPartials(parts, r).dropRefunded()
+	p := foldPartials(parts, r).applyRefunds(r)
 	if h, bought := p.purchaseHistory(max(now, p.Newest)); bought {
 		return forecastChance(m, h), true
 	}

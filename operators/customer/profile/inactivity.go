@@ -29,7 +29,7 @@ const InactivityStep = 7 * state.Day
 
 // StartAtNewestFact values a customer as of the newest fact in their fold. tier is the one they had before.
 func (s *Inactivity) StartAtNewestFact(customer string, fold *PartialProfile, tier string, r *ValueRules) {
-	p := fold.Reconcile()
+	p := fold.Reconcile(r)
 	*s = Inactivity{At: p.Newest, PreviousTier: tier, customer: customer, profile: p, rules: r}
 	s.computeValue()
 }
@@ -37,7 +37,7 @@ func (s *Inactivity) StartAtNewestFact(customer string, fold *PartialProfile, ti
 // ValueAtLastStep values a fold at its newest fact, or at the last step after it up to now. It returns that time, and that
 // of the next step, which is 0 once all has decayed. tier is the one that the customer had before.
 func ValueAtLastStep(fold *PartialProfile, tier string, now state.Time, r *ValueRules) (v event.CustomerValue, at, next state.Time) {
-	p := fold.Reconcile()
+	p := fold.Reconcile(r)
 	steps := min(r.decaySteps(), max(0, now-p.Newest)/InactivityStep)
 	at = p.Newest + steps*InactivityStep
 	if steps < r.decaySteps() {

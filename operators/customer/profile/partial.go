@@ -130,7 +130,9 @@ func (f *Fold) Finish(r *ValueRules) *PartialProfile {
 
 // Reconcile returns a customer's fold with each visit counted once and without the purchases that were refunded
 // in full. Neither can be done fact by fact, since another identifier may have the other half. It does not change p.
-func (p *PartialProfile) Reconcile() *PartialProfile { return p.dedupeVisits().dropRefunded() }
+func (p *PartialProfile) Reconcile(r *ValueRules) *PartialProfile {
+	return p.dedupeVisits().applyRefunds(r)
+}
 
 // foldPartials merges partials, except for their goods.
 func foldPartials(parts []*PartialProfile, r *ValueRules) *PartialProfile {

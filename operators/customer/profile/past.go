@@ -175,9 +175,12 @@ func (w *Week) subtract(o *Week) Week {
 	}
 }
 
+// roundingError is less than any price, and more than conversions add to a sum by rounding.
+const roundingError = state.One / 1000
+
 // findMissing returns what a part lacks of a whole amount. It ignores the rounding of amounts that were converted in one sum.
 func findMissing(whole, part state.Decimal) state.Decimal {
-	if whole-part < state.One/1000 {
+	if whole-part < roundingError {
 		return 0
 	}
 	return whole - part
@@ -225,7 +228,7 @@ func (p *Past) AdvanceTo(t state.Time) *PartialProfile {
 		}
 	}
 	if p.current == nil {
-		p.current = p.sum.Reconcile()
+		p.current = p.sum.Reconcile(p.rules)
 	}
 	return p.current
 }

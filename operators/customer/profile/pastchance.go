@@ -19,8 +19,9 @@ func (p *PartialProfile) HasPastChance(now state.Time) bool {
 
 // VisitPastChances visits the chance that a model would have given at the start of some earlier days, from the purchases
 // before each, and whether the customer then bought within [ChanceDays].
-func (p *PartialProfile) VisitPastChances(m *event.PurchaseModel, now state.Time, visit func(chance state.Decimal, hasBought bool)) {
-	days := p.dropRefunded().Days
+func (p *PartialProfile) VisitPastChances(m *event.PurchaseModel, now state.Time, r *ValueRules,
+	visit func(chance state.Decimal, hasBought bool)) {
+	days := p.applyRefunds(r).Days
 	_, first, _ := countDays(days)
 	for _, age := range pastChanceAges {
 		day := dayOf(now) - age

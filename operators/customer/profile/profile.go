@@ -9,7 +9,7 @@ import (
 // partials and the rules; the caller adds presence, consents and media. The tier assumes no
 // previous one; see [AssignTier].
 func BuildProfile(customer string, parts []*PartialProfile, now state.Time, r *ValueRules) event.CustomerProfile {
-	p := foldPartials(parts, r).Reconcile()
+	p := foldPartials(parts, r).Reconcile(r)
 	now = max(now, p.Newest)
 	value, list := r.valueOf(customer, "", p, now)
 	lists := NewRanker(now, r.level)

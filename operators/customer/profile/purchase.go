@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"math/bits"
 	"slices"
+	"sort"
 	"strings"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -51,6 +53,72 @@ func (x *Purchase) mergeFrom(o *Purchase) {
 }
 
 func (x *Purchase) ageAndSize() (state.Time, int) { return state.Time(x.Day) * state.Day, len(x.Brand) }
+
+// applyRefunds returns a fold without the purchases that were refunded in full. It does not change p.
+func (p *PartialProfile) applyRefunds(r *ValueRules) *PartialProfile {
+	if p.Returned == 0 || r.level < feature.EarnedValue {
+		return p.dropRefunded()
+	}
+	return p.matchTillRefunds().dropRefundedWeeks().dropRefunded()
+}
+
+// dropRefundedWeeks returns p without the days that are older than the kept purchases, in the weeks in which all their
+// spending was refunded. Otherwise a refunded purchase would count again once newer ones have displaced it.
+func (p *PartialProfile) dropRefundedWeeks() *PartialProfile {
+	if len(p.Purchases) == 0 {
+		return p
+	}
+	oldestKept, rest := p.Purchases[0].Day, p
+	_, first, _ := countDays(p.Days)
+	for i := 0; i < len(p.Weeks) && p.Weeks[i].Week*daysPerWeek < oldestKept && first < oldestKept; i++ {
+		if p.Weeks[i].Refunded == 0 {
+			continue
+		}
+		from := p.Weeks[i].Week * daysPerWeek
+		spent, refunded := p.Weeks[i].sumUnlisted(p.findPurchases(from, daysPerWeek))
+		if refunded == 0 || findMissing(spent, refunded) > spent/100 {
+			continue
+		}
+		if rest == p {
+			rest = new(*p)
+			rest.Days = slices.Clone(p.Days)
+		}
+		for day := from; day < min(from+daysPerWeek, oldestKept); day++ {
+			rest.Days = removeDay(rest.Days, day)
+		}
+	}
+	if n, newFirst, _ := countDays(rest.Days); n > 0 && newFirst != first {
+		// The new first day's spending is net already. FirstRefundDay stays set, or dropRefunded would do nothing.
+		rest.FirstRefundDay, rest.FirstRefund = state.Time(first)*state.Day, 0
+		rest.FirstSpent = p.spentOn(newFirst)
+	}
+	return rest
+}
+
+// findPurchases returns the kept purchases of so many days, as a part of p's list.
+func (p *PartialProfile) findPurchases(from, days int64) []Purchase {
+	first := sort.Search(len(p.Purchases), func(i int) bool { return p.Purchases[i].Day >= from })
+	found, _ := cutPurchases(p.Purchases[first:], from+days)
+	return found
+}
+
+// cutPurchases divides a list into the purchases before a day and the rest.
+func cutPurchases(list []Purchase, day int64) (before, rest []Purchase) {
+	n := 0
+	for n < len(list) && list[n].Day < day {
+		n++
+	}
+	return list[:n], list[n:]
+}
+
+// sumUnlisted returns a week's amounts without those of its kept purchases.
+func (w *Week) sumUnlisted(kept []Purchase) (spent, refunded state.Decimal) {
+	spent, refunded = w.Spent, w.Refunded
+	for i := range kept {
+		spent, refunded = findMissing(spent, kept[i].Spent), findMissing(refunded, kept[i].Refunded)
+	}
+	return spent, refunded
+}
 
 // dropRefunded returns p with fully refunded purchases reduced to interest. Those older than
 // the kept purchases stay bought.

@@ -42,6 +42,7 @@ func TestDiscountsAndExchanges(t *testing.T) {
 	sale := func(day int64, amounts ...state.Decimal) event.Fact { return fact("sale.completed", day, amounts...) }
 	cancelled := fact("order.cancelled", 30, -20)
 	cancelled.Ordered = on(0)
+	large := []event.Fact{sale(0, 100), sale(30, 50), fact("return.received", 50, 70)}
 	index := func(facts ...event.Fact) state.Decimal {
 		return profile.BuildProfile("c", []*profile.PartialProfile{partial(r, facts...)}, on(60), r).Value.Index
 	}
@@ -52,11 +53,15 @@ func TestDiscountsAndExchanges(t *testing.T) {
 		{"a discount", []event.Fact{sale(0, 100, -20), sale(30, 50, -10)}, []event.Fact{sale(0, 80), sale(30, 40)}},
 		{"a discount that is cancelled", []event.Fact{cancelled, sale(0, 100, -20), sale(30, 50)}, []event.Fact{sale(0, 100), sale(30, 50)}},
 		{"a refund in a later week", []event.Fact{fact("return.received", 50, 30, -5), sale(0, 100), sale(30, 50)}, []event.Fact{sale(0, 100), sale(30, 25)}},
-		{"a refund of more than one week's", []event.Fact{sale(0, 100), sale(30, 50), fact("return.received", 50, 70)}, []event.Fact{sale(0, 80), sale(30, 0)}},
+		{"a refund of more than the latest purchase", large, []event.Fact{sale(0, 30), sale(30, 50)}},
 	} {
 		if got, want := index(test.facts...), index(test.like...); got != want {
 			t.Errorf("with %s the index is %s; want %s", test.name, got, want)
 		}
+	}
+	r = r.LegacyRules()
+	if got, want := index(large...), index(sale(0, 80), sale(30, 0)); got != want {
+		t.Errorf("at the earlier level, a refund of more than one week's spending leaves %s; want %s", got, want)
 	}
 }
 

@@ -19,6 +19,7 @@ type ValueRules struct {
 	onlyDecays bool           // see [onlyDecays]
 	priced     map[string]int // index into Prices, by category
 	delta      PartialProfile // of the fact that is being added
+	ceilings   engagementCeilings
 
 	// The last lists of a valuation are shared with the next, unless they differ.
 	channels, channelBuf []string
@@ -28,7 +29,7 @@ type ValueRules struct {
 // NewValueRules prepares a policy whose Value is set.
 func NewValueRules(p *event.Policy) *ValueRules {
 	r := &ValueRules{policy: event.PolicyRef{Name: p.Name, Version: p.Version}, ValuePolicy: *p.Value, priced: map[string]int{},
-		level: feature.Newest, onlyDecays: onlyDecays(p.Value),
+		level: feature.Newest, onlyDecays: onlyDecays(p.Value), ceilings: computeCeilings(p.Value),
 		// A week decays to nothing before the first day on which it can be dropped.
 		decayByAge: make([]uint64, (WeeksKept-1)*daysPerWeek+1)}
 	for i := range r.Prices {
@@ -37,7 +38,7 @@ func NewValueRules(p *event.Policy) *ValueRules {
 	return r
 }
 
-// SetLevel names the feature level, which decides what full lists keep. It is the newest at first.
+// SetLevel names the feature level, which decides the formula and what full lists keep. It is the newest at first.
 func (r *ValueRules) SetLevel(level uint8) { r.level = level }
 
 // BuiltFrom reports whether r, which may be nil, was made of p.
@@ -68,7 +69,11 @@ func (r *ValueRules) valueIndex(p *PartialProfile, now state.Time) (index state.
 	}
 	t.Channels = shareList(&r.channels, r.channelBuf)
 	t.ChannelFactor = r.ChannelFactors[min(max(1, len(t.Channels)), len(r.ChannelFactors))-1].Factor
-	t.Behaviour = r.decayedEngagement(p, dayOf(now))
+	if r.level >= feature.EarnedValue {
+		t.Behaviour = r.computeBehaviour(p, dayOf(now))
+	} else {
+		t.Behaviour = r.computeLegacyBehaviour(p, dayOf(now))
+	}
 	if h, bought := p.purchaseHistory(now); bought {
 		t.Alive = probabilityAlive(&r.Purchases, h)
 		t.Purchases = mulDecimal(t.Alive, forecastPurchases(&r.Purchases, h))
@@ -89,19 +94,8 @@ func shareList[T comparable](last *[]T, list []T) []T {
 	return *last
 }
 
-// decayedEngagement takes a refund whose purchase is unknown off the newest spending up to its week.
-func (r *ValueRules) decayedEngagement(p *PartialProfile, today int64) (all state.Decimal) {
-	var exchanged state.Decimal
-	for i := len(p.Weeks) - 1; i >= 0; i-- {
-		w := &p.Weeks[i]
-		if exchanged|w.Exchanged != 0 {
-			net := *w
-			exchanged = saturatingAdd(exchanged, w.Exchanged)
-			taken := min(exchanged, max(0, w.Spent-w.Refunded))
-			net.Refunded, exchanged, w = w.Refunded+taken, exchanged-taken, &net
-		}
-		all = saturatingAdd(all, r.applyDecay(r.weekWorth(w), today-(w.Week+1)*daysPerWeek+1))
-	}
+// sumPurchaseDays returns the decayed worth of the days with a purchase.
+func (r *ValueRules) sumPurchaseDays(p *PartialProfile, today int64) (all state.Decimal) {
 	for _, d := range p.Days {
 		for set := d.Set; set != 0; set &= set - 1 {
 			all = saturatingAdd(all, r.applyDecay(r.Worth.Bought, today-d.From*64-int64(bits.TrailingZeros64(set))))
@@ -113,9 +107,16 @@ func (r *ValueRules) decayedEngagement(p *PartialProfile, today int64) (all stat
 // maxWeeklyEngagements caps each kind, far above what a person can do.
 const maxWeeklyEngagements = 100_000
 
-// weekWorth returns a week's worth before decay, without its purchase days.
+// weekWorth returns a week's worth before decay and diminishing returns, without its purchase days.
 func (r *ValueRules) weekWorth(w *Week) state.Decimal {
-	all := mulDecimal(r.Worth.Spent, max(0, w.Spent-w.Refunded))
+	if w.Spent <= w.Refunded {
+		return r.sumEngagement(w)
+	}
+	return saturatingAdd(mulDecimal(r.Worth.Spent, w.Spent-w.Refunded), r.sumEngagement(w))
+}
+
+// sumEngagement is weekWorth without spending.
+func (r *ValueRules) sumEngagement(w *Week) (all state.Decimal) {
 	add := func(n int64, worth state.Decimal) {
 		if n != 0 {
 			all = saturatingAdd(all, state.Decimal(min(n, maxWeeklyEngagements))*worth)
@@ -131,6 +132,11 @@ func (r *ValueRules) weekWorth(w *Week) state.Decimal {
 }
 
 func (r *ValueRules) applyDecay(worth state.Decimal, days int64) state.Decimal {
+	return scaleWorth(worth, r.findDecayFactor(days))
+}
+
+// findDecayFactor returns the part of a worth that is left after so many days, times 2³².
+func (r *ValueRules) findDecayFactor(days int64) uint64 {
 	if days = max(0, days); days >= int64(len(r.decayByAge)) {
 		return 0
 	}
@@ -138,7 +144,11 @@ func (r *ValueRules) applyDecay(worth state.Decimal, days int64) state.Decimal {
 	if *part == 0 {
 		*part = decayFactor(uint64(days), uint64(r.HalfLifeDays)) >> 31
 	}
-	return state.Decimal(mulShift(uint64(worth), *part, 32))
+	return *part
+}
+
+func scaleWorth(worth state.Decimal, factor uint64) state.Decimal {
+	return state.Decimal(mulShift(uint64(worth), factor, 32))
 }
 
 // priceQuintiles returns a byte with the priceQuintile of each of a purchase's goods. It may be empty if all are 0.
@@ -264,6 +274,11 @@ func AssignTier(v *event.CustomerValue, before string, r *ValueRules) {
 	}
 	v.Tier, v.Entitlements = r.Tiers[tier].Tier, r.Tiers[tier].Entitlements
 	v.Strategy = r.chooseStrategy(v)
+}
+
+// IsAboveLowestTier reports whether a customer with a tier, which may be empty, has one to lose.
+func (r *ValueRules) IsAboveLowestTier(tier string) bool {
+	return tier != "" && tier != r.Tiers[0].Tier
 }
 
 // ValueChanged reports whether tier, stage or strategy differ.

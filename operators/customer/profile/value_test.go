@@ -113,6 +113,7 @@ func TestWhoHasJustComeIsNew(t *testing.T) {
 // Many engagements at the highest allowed worth do not overflow.
 func TestHighestWorth(t *testing.T) {
 	p, before := policy.Default(policy.NameValue), state.Decimal(0)
+	p.Value.Tiers, p.Value.Strategies = p.Value.Tiers[:1], nil // a higher tier would limit the worth of engagement
 	busy := profile.PartialProfile{Weeks: []profile.Week{{Week: int64(on(0)/state.Day) / 7, Looked: 1_000_000_000, Visited: 1}}}
 	for worth := state.One; ; worth *= 2 {
 		p.Value.Worth.Looked = worth
