@@ -27,6 +27,8 @@ func TestAddedFieldsRefuseNothingThatWasApplied(t *testing.T) {
 		{`"type":"ad.shown","medium":"video"`, `"cost":1,"currency":"EUR"`, "cost currency"},
 		{click, `"utm":"spring"`, "utm"},
 		{click, `"utm":{"campaign":"spring","source":7}`, "utm"},
+		{click, `"timezone":"Mars/Olympus"`, "timezone"},
+		{click, `"timezone":{"offset":60}`, "timezone"},
 		{feedback, `"case":4711`, "case"},
 		{ad + `,"clicked":"yes"`, `"cost":1`, "!wrong_type clicked"},
 		{`"type":"promotion.clicked"`, `"utm":{"campaign":"spring","source":7}`, "!wrong_type utm.source"},

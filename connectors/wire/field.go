@@ -72,7 +72,8 @@ func (f *Field) MaxBytes() int {
 
 // IsLenient reports whether an invalid string is dropped instead of rejecting the event.
 func (f *Field) IsLenient() bool {
-	return f.Class == eventtag.URL || f.Class == eventtag.Query || f.Class == eventtag.Dropped
+	return f.Class == eventtag.URL || f.Class == eventtag.Query || f.Class == eventtag.Dropped ||
+		f.Class == eventtag.Timezone
 }
 
 // requireMember makes a member required in this place only, and reports whether there is one.

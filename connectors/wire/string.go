@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/internal/lib/eventtag"
+	"anabranch.dev/internal/lib/timezone"
 	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/tenant"
@@ -75,6 +76,8 @@ func (r *reader) String(name string, p *string) {
 		if len(page) < len(b) {
 			r.taggedURL = b
 		}
+	case eventtag.Timezone:
+		r.readTimezone(name, p)
 	case eventtag.Dropped:
 		r.readUnchecked(name)
 	default: // it may hold personal data, and is told as unknown
@@ -82,6 +85,20 @@ func (r *reader) String(name string, p *string) {
 			r.nextItem()
 		}
 	}
+}
+
+// readTimezone keeps the IANA name of a time zone. A value that names no zone does not reject the event. It stays
+// unread, and so is reported as an unknown field.
+func (r *reader) readTimezone(name string, p *string) {
+	if r.code != "" || r.frame.node == document.None {
+		return
+	}
+	i, twice := r.doc.FindMember(r.frame.node, name)
+	if i == document.None || twice || r.doc.Nodes[i].Kind != document.KindString {
+		return
+	}
+	*p = timezone.FindReported(string(r.doc.ValueText(&r.doc.Nodes[i])))
+	r.doc.Nodes[i].Read = *p != ""
 }
 
 // readString returns a string field, checked for length and control characters.

@@ -179,7 +179,7 @@ func (o *Operator) endOffers(c operators.Context, e *event.OffersEnded) {
 	o.withdrawAlerts(c, e)
 	o.dropOutdatedDeferrals(c, e)
 	if len(e.SKUs) > 0 {
-		o.stopAwaiting(c, func(sku string) bool { return slices.Contains(e.SKUs, sku) })
+		o.stopAwaitingBought(c, e.SKUs)
 	}
 	passed := *e
 	passed.Names = append(slices.Clip(e.Names), c.Key())
@@ -217,7 +217,8 @@ func (o *Operator) withdrawalReason(r operators.Reader, a *Alert, e *event.Offer
 			return ReasonResolved
 		}
 	case OutcomeBought:
-		if marketing && (about == "" || o.isBoughtIn(r, about, e.SKUs)) {
+		if marketing && (about == "" || o.isBoughtIn(r, about, e.SKUs) ||
+			o.isOfferedStyleIn(r, &a.Offer.Facts, e.SKUs)) {
 			return OutcomeBought
 		}
 	case ReasonConsent:
@@ -225,7 +226,8 @@ func (o *Operator) withdrawalReason(r operators.Reader, a *Alert, e *event.Offer
 		case !marketing:
 		case event.ConsentsAt(operators.LevelOf(r), e.Consents).OptedOut():
 			return ReasonOptedOut
-		case !event.ConsentsAt(operators.LevelOf(r), e.Consents).AllowsContact(&a.Offer.To, o.brandOf(r, about, nil)):
+		case !event.ConsentsAt(operators.LevelOf(r), e.Consents).AllowsContact(&a.Offer.To,
+			o.findOfferedBrand(r, &a.Offer.Facts)):
 			return ReasonConsent
 		}
 	}

@@ -22,6 +22,10 @@
 // the new item of an alert (newitem.go). What an offer has named rests (rest.go), and other sizes of what the
 // customer has kept are left out (fit.go). exchange.go finds what could replace the goods of a complaint.
 //
+// A click may name a style in place of an SKU. The style is then one item, with the purchases (style.go) and the
+// stock (stylestock.go) of its variants. A reminder waits for any variant (stylewatch.go), and a recommendation is
+// for a variant that is in stock (styleshortlist.go).
+//
 // Start at [Operator] and trigger.go.
 package action
 

@@ -50,19 +50,34 @@ func (tx *txn) addItem(sku string, exchange bool) {
 		slices.ContainsFunc(tx.items, func(it item) bool { return it.SKU == sku && it.Exchange == exchange }) {
 		return
 	}
-	tx.items = append(tx.items, tx.itemOf(StockLookup{SKU: sku, Exchange: exchange}))
+	l := StockLookup{SKU: sku, Exchange: exchange}
+	if !exchange {
+		first, isAmbiguous := tx.o.openCatalogue().FindStyle(tx.r, sku, tx.findReportedBrand(sku))
+		if isAmbiguous {
+			return // its stock is unknown, and must not be reported as 0
+		}
+		if first != nil {
+			l.Style = &event.StyleStock{Brand: first.Brand}
+		}
+	}
+	tx.items = append(tx.items, tx.itemOf(l))
 }
 
 // itemOf joins a lookup with the customer's interest in the SKU.
 func (tx *txn) itemOf(l StockLookup) item {
 	it := item{StockLookup: l, interest: findInterest(tx.profile.Interests, l.SKU)}
+	if l.Style != nil {
+		it.interest = tx.describeStyleInterest(&l, it.interest)
+	} else {
+		it.interest = tx.addStyleViews(l.SKU, it.interest)
+	}
 	it.inCoolDown = tx.isResting(l.SKU, it.interest) || !l.Exchange && tx.isWrongSize(l.SKU)
 	return it
 }
 
 // inCoolDown reports whether the customer's purchases speak against offering an SKU.
 func (tx *txn) inCoolDown(sku string, x *event.Interest) bool {
-	return tx.isResting(sku, x) || tx.isWrongSize(sku)
+	return tx.isResting(sku, tx.sizes.addVariantPurchases(tx.o, tx.r, tx.profile, x)) || tx.isWrongSize(sku)
 }
 
 func (tx *txn) isWrongSize(sku string) bool {
@@ -119,10 +134,15 @@ func (o *Operator) readStock(c operators.Context, tx *txn) bool {
 	answers := few[:0]
 	at, lat, lon := tx.customerPosition()
 	for i := range tx.items {
-		found := &tx.items[i].Found
-		if !tx.items[i].Known {
-			tx.stockRequest = tx.requestFor(&tx.items[i], int64(i), at, lat, lon)
-			found = operators.TryRead[event.StockFound](c, o.RequestStock, tx.items[i].SKU, &tx.stockRequest)
+		it := &tx.items[i]
+		found := &it.Found
+		if !it.Known {
+			tx.stockRequest = tx.requestFor(it, int64(i), at, lat, lon)
+			if it.Style != nil {
+				found = o.readStyleStock(c, tx, it)
+			} else {
+				found = operators.TryRead[event.StockFound](c, o.RequestStock, it.SKU, &tx.stockRequest)
+			}
 		}
 		if found == nil {
 			return false
@@ -155,6 +175,10 @@ func (o *Operator) requestStock(c operators.Context, tx *txn) bool {
 		}
 		w.Pending++
 		ask := tx.requestFor(it, int64(slot)<<itemBits|int64(i), at, lat, lon)
+		if it.Style != nil {
+			w.Items[i] = o.requestStyleStock(c, tx, it, ask)
+			continue
+		}
 		o.RequestStock.Emit(c, it.SKU, &ask)
 	}
 	o.waiting.Put(c, operators.RowNumber(slot), w)
@@ -195,12 +219,20 @@ const itemBits = 8
 func (o *Operator) recordStock(c operators.Context, e *event.StockFound) error {
 	row, i := operators.RowNumber(uint64(e.Number)>>itemBits), int(e.Number&(1<<itemBits-1))
 	w, known := o.waiting.Get(c, row)
-	if !known || i >= len(w.Items) || w.Items[i].SKU != e.SKU || w.Items[i].Known {
+	if !known || i >= len(w.Items) || w.Items[i].SKU != e.SKU && w.Items[i].Unanswered == 0 || w.Items[i].Known {
 		return nil
 	}
 	w.Items = slices.Clone(w.Items)
-	w.Items[i].Known, w.Items[i].Found = e.Fault == "", *e
-	if w.Pending--; w.Pending > 0 {
+	answered := &w.Items[i]
+	if answered.Style != nil {
+		o.recordVariantStock(c, answered, e)
+	} else {
+		answered.Known, answered.Found = e.Fault == "", *e
+	}
+	if answered.Unanswered == 0 {
+		w.Pending--
+	}
+	if w.Pending > 0 {
 		o.waiting.Set(c, row, w)
 		return nil
 	}

@@ -160,12 +160,13 @@ func (tx *txn) factsFor(x *candidate) event.ActionFacts {
 	}
 	found := &x.item.Found
 	f.SKU, f.StockHere, f.Elsewhere = x.item.SKU, found.Here, found.Places
-	f.Nearest = nearestStock(found)
+	f.Nearest, f.Style = nearestStock(found), x.item.Style
 	for i := range tx.items {
 		it := &tx.items[i]
 		if it != x.item && x.rule.About == event.AboutInterests && !it.Exchange && it.Known && !it.inCoolDown && tx.mayMention(x, it.SKU, it.interest) &&
 			(!it.New || it.Found.Here+it.Found.Elsewhere > 0) {
-			f.Others = append(f.Others, event.ActionItem{SKU: it.SKU, New: it.New, StockHere: it.Found.Here, Nearest: nearestStock(&it.Found)})
+			f.Others = append(f.Others, event.ActionItem{SKU: it.SKU, New: it.New, StockHere: it.Found.Here,
+				Nearest: nearestStock(&it.Found), Style: it.Style})
 		}
 	}
 	for _, it := range tx.listFurtherExchanges(x) {
@@ -187,7 +188,7 @@ func nearestStock(f *event.StockFound) *event.StockNear {
 // deliveryPromise returns the terms for ordering an item now.
 func (tx *txn) deliveryPromise(it *item) *event.Promise {
 	p := &event.Promise{By: tx.now + tx.actions.Delivery, ReturnDays: policy.Allocation(tx.r, tx.o.Policies).Allocation.ReturnDays}
-	if x := tx.o.Products.Get(tx.r, it.SKU); x != nil {
+	if x := tx.o.findProduct(tx.r, it.SKU); x != nil {
 		if x.ReturnDays > 0 {
 			p.ReturnDays = x.ReturnDays
 		}
@@ -238,7 +239,7 @@ func (tx *txn) composeMessage(x *candidate, f *event.ActionFacts) string {
 
 // nameProduct returns how a message names an SKU.
 func (o *Operator) nameProduct(r operators.Reader, sku string) string {
-	p := cmp.Or(o.Products.Get(r, sku), noProduct)
+	p := cmp.Or(o.findProduct(r, sku), noProduct)
 	return event.FormatProduct(sku, p.Name, p.Variant)
 }
 
@@ -260,7 +261,7 @@ func (tx *txn) noveltyLabel() string {
 
 // describeStock leaves out "here" for a customer who is not in a store.
 func (tx *txn) describeStock(sku string, isNew bool, here int64, near *event.StockNear) string {
-	p := cmp.Or(tx.o.Products.Get(tx.r, sku), noProduct)
+	p := cmp.Or(tx.o.findProduct(tx.r, sku), noProduct)
 	name, decimals := event.FormatProduct(sku, p.Name, p.Variant), p.Decimals
 	text := name + ": "
 	if isNew {
@@ -279,7 +280,7 @@ func (tx *txn) describeStock(sku string, isNew bool, here int64, near *event.Sto
 	case near != nil:
 		text += event.FormatUnits(near.ATP, decimals) + " at " + near.Location + tx.noteIfClosed(near.Location)
 	}
-	return text
+	return text + tx.describeVariants(sku)
 }
 
 // describeNearestStore tells a guide who lacks a variant where the customer can try it on, if the nearest place that has it is no store.

@@ -124,6 +124,11 @@ type StockLookup struct {
 
 	BoughtWith string `v:"bought_with" since:"feature.Recommendations" rare:"true"` // of a new item: the customer's item whose neighbour it is
 	Replaces   string `v:"replaces" since:"feature.Exchanges" rare:"true"`          // of an exchange that the trigger does not name: the customer's item
+
+	// Style is set if SKU is a style code. Found is then the sum of the variants that have answered; see stylestock.go.
+	Style *event.StyleStock `v:"style" since:"feature.StyleInterest" rare:"true"`
+	// Unanswered counts the variants of a style whose stock has been requested and has not arrived.
+	Unanswered int64 `v:"unanswered" since:"feature.StyleInterest" rare:"true"`
 }
 
 // HandledCause records when a cause was last offered or suppressed.
@@ -198,7 +203,7 @@ func (o *Operator) eraseCustomer(c operators.Context, _ *event.CustomerErased) e
 	for _, id := range o.feedback.Keys(c, "") {
 		o.expiryTimer.Clear(c, id)
 	}
-	o.stopAwaiting(c, func(string) bool { return true })
+	o.stopAwaiting(c, func(*event.Reminder) bool { return true })
 	for _, row := range o.reminders.Keys(c, "") {
 		o.remindTimer.Clear(c, row)
 	}

@@ -50,7 +50,9 @@ func (o *Operator) queryNext(r operators.Reader, q *NextQuestion) (*NextAnswer, 
 		at, lat, lon := tx.customerPosition()
 		for i := range tx.items {
 			it := &tx.items[i]
-			if !it.fillStock(q.Stock) {
+			if it.Style != nil {
+				a.Wants = append(a.Wants, tx.fillStyleStock(it, q.Stock, tx.requestFor(it, int64(i), at, lat, lon))...)
+			} else if !it.fillStock(q.Stock) {
 				a.Wants = append(a.Wants, tx.requestFor(it, int64(i), at, lat, lon))
 			}
 		}

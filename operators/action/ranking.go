@@ -85,7 +85,11 @@ func (k *ranking) addItem(x Recommendation) (added bool) {
 	if k.sizes.isWrongSize(k.o, k.r, k.profile, x.SKU, k.now-k.rest) {
 		return false
 	}
-	x.New = own == nil && offer < 0
+	isStyleSeen := k.o.findStyleInterest(k.r, k.profile, x.SKU) != nil
+	if isStyleSeen && k.onlyNew {
+		return false
+	}
+	x.New = own == nil && offer < 0 && !isStyleSeen
 	k.list = append(k.list, x)
 	return true
 }
@@ -120,7 +124,7 @@ func (k *ranking) findOwnItem(sku string) *event.Interest {
 		return bought
 	}
 	if interest := findInterest(k.profile.Interests, sku); interest != nil {
-		return interest
+		return k.sizes.addVariantPurchases(k.o, k.r, k.profile, interest)
 	}
 	if earlier := event.FindEarlierPurchase(k.profile.Earlier, sku); earlier != 0 {
 		return &event.Interest{SKU: sku, LastBought: earlier}

@@ -2,6 +2,7 @@ package action
 
 import (
 	"cmp"
+	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -59,6 +60,9 @@ type Shortlist struct {
 	SurvivorID    string           `v:"heir"` // set for an alias: ask there instead
 
 	CategoriesLeftOut bool `v:"categories_left_out" since:"feature.SteppedScans" rare:"true"` // see maxShopCategories
+
+	// Styles are the customer's interests that name a style. An item with such a code stands for any of the variants.
+	Styles []StyleVariants `v:"styles" since:"feature.StyleInterest" rare:"true"`
 }
 
 func (o *Operator) queryShortlist(r operators.Reader, q *ShortlistQuestion) (*Shortlist, error) {
@@ -72,31 +76,40 @@ func (o *Operator) queryShortlist(r operators.Reader, q *ShortlistQuestion) (*Sh
 	}
 	k.rankItems()
 	s.CategoriesLeftOut = k.addShopBestsellers()
+	s.Styles = k.listStyles()
 	for _, x := range k.list {
 		x.Message = reasonWords[x.Reason] + x.Because
 		if x.Reason == reasonTogether {
 			x.Message = reasonWords[x.Reason] + o.nameProduct(r, x.Because)
 		}
 		x.Consent = !s.OptedOut && k.allowsMarketing(o.brandOf(r, x.SKU, k.findOwnItem(x.SKU)))
-		x.Decimals = cmp.Or(o.Products.Get(r, x.SKU), noProduct).Decimals
+		x.Decimals = cmp.Or(o.findProduct(r, x.SKU), noProduct).Decimals
 		s.Items = append(s.Items, x)
 	}
 	return s, nil
 }
 
-// PickInStock asks for the stock of one candidate after the other, until it has limit items.
+// PickInStock asks for the stock of one candidate after the other, until it has limit items. A style is
+// replaced by its first variant that is in stock.
 func (s *Shortlist) PickInStock(limit int, findStock func(*event.StockRequested) (*event.StockFound, error)) (picked []Recommendation, asked int64, err error) {
 	for _, x := range s.Items {
 		if len(picked) == limit {
 			break
 		}
-		found, err := findStock(&event.StockRequested{SKU: x.SKU, Location: s.Location})
-		if err != nil {
-			return nil, 0, err
-		}
-		asked++
-		if x.Stock = countAvailable(found, s.Location); x.Stock > 0 {
-			picked = append(picked, x)
+		for _, sku := range s.FindVariants(x.SKU).SKUs {
+			if slices.ContainsFunc(picked, func(y Recommendation) bool { return y.SKU == sku }) {
+				break // a style and one of its variants are both candidates
+			}
+			found, err := findStock(&event.StockRequested{SKU: sku, Location: s.Location})
+			if err != nil {
+				return nil, 0, err
+			}
+			asked++
+			x.SKU, x.Stock = sku, countAvailable(found, s.Location)
+			if x.Stock > 0 {
+				picked = append(picked, x)
+				break
+			}
 		}
 	}
 	return picked, asked, nil

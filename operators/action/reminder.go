@@ -19,7 +19,7 @@ func (o *Operator) scheduleReminders(c operators.Context, tx *txn, items []event
 	scheduled := false
 	for _, r := range tx.deferred {
 		due, known := tx.reminderDue(r)
-		if !known || tx.now > due+r.Valid || r.Restocked && o.needsNoRestock(c, tx.trigger.SKU) {
+		if !known || tx.now > due+r.Valid || r.Restocked && o.needsNoRestock(c, tx.trigger.SKU, tx.trigger.Brand) {
 			continue
 		}
 		e := &event.Reminder{Rule: r.Rule, Trigger: trimTrigger(tx.trigger), Causes: tx.causes, Due: due, Owned: r.Warranty}
@@ -28,7 +28,7 @@ func (o *Operator) scheduleReminders(c operators.Context, tx *txn, items []event
 			e.Awaits = e.Trigger.SKU
 		}
 		if o.addReminder(c, e) && e.Awaits != "" {
-			o.AwaitStock.Emit(c, e.Awaits, &event.StockAwaited{Customer: c.Key()})
+			o.subscribeToStock(c, e)
 		}
 		scheduled = true
 	}
@@ -39,15 +39,14 @@ func (o *Operator) scheduleReminders(c operators.Context, tx *txn, items []event
 
 // needsNoRestock reports whether a reminder would wait for an SKU in vain. Mostly it is in stock, and
 // its answer to [event.StockAwaited] would only drop the reminder again, with any other for that SKU.
-func (o *Operator) needsNoRestock(c operators.Context, sku string) bool {
+func (o *Operator) needsNoRestock(c operators.Context, sku, brand string) bool {
 	if !canBeKey(sku) {
 		return true
 	}
 	if o.reminders.Count(c) >= maxReminders || o.reminders.HasRow(c, func(r *event.Reminder) bool { return r.Awaits == sku }) {
 		return false
 	}
-	found := operators.TryRead[event.StockFound](c, o.RequestStock, sku, &event.StockRequested{Customer: c.Key(), SKU: sku})
-	return found != nil && found.Here+found.Elsewhere > 0
+	return o.isAnyInStock(c, sku, brand)
 }
 
 // reminderDue returns false for a warranty rule on a product without a warranty.
@@ -201,7 +200,8 @@ func (o *Operator) handleRestock(c operators.Context, e *event.StockReplenished)
 	if !e.Already {
 		profile = o.profiles.Stored(c, "")
 	}
-	for _, r := range o.takeReminders(c, func(r *event.Reminder) bool { return r.Awaits == e.SKU }) {
+	for _, r := range o.takeReminders(c, func(r *event.Reminder) bool { return o.isAwaiting(c, r, e.SKU) }) {
+		o.unsubscribeFromStock(c, &r, e.SKU)
 		if profile != nil {
 			o.triggerReminder(c, &r, o.completeProfile(profile))
 		}
@@ -209,10 +209,10 @@ func (o *Operator) handleRestock(c operators.Context, e *event.StockReplenished)
 	return nil
 }
 
-// stopAwaiting drops the reminders that wait for some SKUs, and unsubscribes from those.
-func (o *Operator) stopAwaiting(c operators.Context, some func(sku string) bool) {
-	for _, r := range o.takeReminders(c, func(r *event.Reminder) bool { return r.Awaits != "" && some(r.Awaits) }) {
-		o.AwaitStock.Emit(c, r.Awaits, &event.StockAwaited{Customer: c.Key(), Gone: true})
+// stopAwaiting drops some of the reminders that wait for stock, and cancels their subscriptions.
+func (o *Operator) stopAwaiting(c operators.Context, some func(*event.Reminder) bool) {
+	for _, r := range o.takeReminders(c, func(r *event.Reminder) bool { return r.Awaits != "" && some(r) }) {
+		o.unsubscribeFromStock(c, &r, "")
 	}
 }
 

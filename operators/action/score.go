@@ -108,7 +108,7 @@ func (k *ranking) scorePurchases(s *scores) {
 // scoreInterests scores what the customer has shown interest in since they last bought it.
 func (k *ranking) scoreInterests(s *scores) {
 	for i := range k.profile.Interests {
-		x := &k.profile.Interests[i]
+		x := k.sizes.addVariantPurchases(k.o, k.r, k.profile, &k.profile.Interests[i])
 		score, reason := state.Decimal(min(x.Viewed, 4))*state.One/20, reasonViewed
 		switch {
 		case !canBeKey(x.SKU):

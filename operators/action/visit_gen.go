@@ -348,11 +348,14 @@ func (x *Waiting) Visit(v state.Visitor) {
 func (x *StockLookup) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).String(x.SKU).Bool(x.Exchange).Bool(x.New).Bool(x.Known).Struct(e, &x.Found))
-		if e.Level() >= feature.Recommendations && (x.BoughtWith != "" || x.Replaces != "") {
+		if e.Level() >= feature.Recommendations && (x.BoughtWith != "" || x.Replaces != "" || x.Style != nil || x.Unanswered != 0) {
 			e.End(e.Fields(1).String(x.BoughtWith))
 		}
-		if e.Level() >= feature.Exchanges && (x.Replaces != "") {
+		if e.Level() >= feature.Exchanges && (x.Replaces != "" || x.Style != nil || x.Unanswered != 0) {
 			e.End(e.Fields(1).String(x.Replaces))
+		}
+		if e.Level() >= feature.StyleInterest && (x.Style != nil || x.Unanswered != 0) {
+			e.End(e.Fields(2).Optional(e, x.Style != nil, x.Style).Int(x.Unanswered))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.SKU).Bool(&x.Exchange).Bool(&x.New).Bool(&x.Known)
@@ -363,13 +366,20 @@ func (x *StockLookup) Visit(v state.Visitor) {
 		if d.Level() >= feature.Exchanges && d.VisitsRare(false) {
 			d.Fields(1).String(&x.Replaces)
 		}
+		if d.Level() >= feature.StyleInterest && d.VisitsRare(false) {
+			state.VisitOptional(v, "style", &x.Style)
+			d.Fields(1).Int(&x.Unanswered)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(13+len(x.SKU)).AddStruct(true, &x.Found)
-		if b.Level() >= feature.Recommendations && (x.BoughtWith != "" || x.Replaces != "") {
+		if b.Level() >= feature.Recommendations && (x.BoughtWith != "" || x.Replaces != "" || x.Style != nil || x.Unanswered != 0) {
 			b.Add(5 + len(x.BoughtWith))
 		}
-		if b.Level() >= feature.Exchanges && (x.Replaces != "") {
+		if b.Level() >= feature.Exchanges && (x.Replaces != "" || x.Style != nil || x.Unanswered != 0) {
 			b.Add(5 + len(x.Replaces))
+		}
+		if b.Level() >= feature.StyleInterest && (x.Style != nil || x.Unanswered != 0) {
+			b.Add(14).AddStruct(x.Style != nil, x.Style)
 		}
 	} else {
 		v.String("sku", &x.SKU)
@@ -377,11 +387,15 @@ func (x *StockLookup) Visit(v state.Visitor) {
 		v.Bool("new", &x.New)
 		v.Bool("known", &x.Known)
 		state.VisitStruct(v, "found", &x.Found)
-		if v.Level() >= feature.Recommendations && state.VisitsRare(v, x.BoughtWith != "" || x.Replaces != "") {
+		if v.Level() >= feature.Recommendations && state.VisitsRare(v, x.BoughtWith != "" || x.Replaces != "" || x.Style != nil || x.Unanswered != 0) {
 			v.String("bought_with", &x.BoughtWith)
 		}
-		if v.Level() >= feature.Exchanges && state.VisitsRare(v, x.Replaces != "") {
+		if v.Level() >= feature.Exchanges && state.VisitsRare(v, x.Replaces != "" || x.Style != nil || x.Unanswered != 0) {
 			v.String("replaces", &x.Replaces)
+		}
+		if v.Level() >= feature.StyleInterest && state.VisitsRare(v, x.Style != nil || x.Unanswered != 0) {
+			state.VisitOptional(v, "style", &x.Style)
+			v.Int("unanswered", &x.Unanswered)
 		}
 	}
 }
@@ -534,8 +548,11 @@ func (x *Shortlist) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).String(x.Location).Bool(x.LocationKnown).Bool(x.OptedOut).
 			Struct(e, &x.Policy).String(x.SurvivorID))
-		if e.Level() >= feature.SteppedScans && (x.CategoriesLeftOut) {
+		if e.Level() >= feature.SteppedScans && (x.CategoriesLeftOut || len(x.Styles) > 0) {
 			e.End(e.Fields(1).Bool(x.CategoriesLeftOut))
+		}
+		if e.Level() >= feature.StyleInterest && (len(x.Styles) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.Styles), func(i int) state.Visitable { return &x.Styles[i] }))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "items", &x.Items)
@@ -545,10 +562,16 @@ func (x *Shortlist) Visit(v state.Visitor) {
 		if d.Level() >= feature.SteppedScans && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.CategoriesLeftOut)
 		}
+		if d.Level() >= feature.StyleInterest && d.VisitsRare(false) {
+			state.VisitStructs(v, "styles", &x.Styles)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(22+len(x.Location)+len(x.SurvivorID)).AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).AddStruct(true, &x.Policy)
-		if b.Level() >= feature.SteppedScans && (x.CategoriesLeftOut) {
+		if b.Level() >= feature.SteppedScans && (x.CategoriesLeftOut || len(x.Styles) > 0) {
 			b.Add(1)
+		}
+		if b.Level() >= feature.StyleInterest && (len(x.Styles) > 0) {
+			b.Add(5).AddStructs(len(x.Styles), func(i int) state.Visitable { return &x.Styles[i] })
 		}
 	} else {
 		state.VisitStructs(v, "items", &x.Items)
@@ -557,8 +580,11 @@ func (x *Shortlist) Visit(v state.Visitor) {
 		v.Bool("opted_out", &x.OptedOut)
 		state.VisitStruct(v, "policy", &x.Policy)
 		v.String("heir", &x.SurvivorID)
-		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.CategoriesLeftOut) {
+		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.CategoriesLeftOut || len(x.Styles) > 0) {
 			v.Bool("categories_left_out", &x.CategoriesLeftOut)
+		}
+		if v.Level() >= feature.StyleInterest && state.VisitsRare(v, len(x.Styles) > 0) {
+			state.VisitStructs(v, "styles", &x.Styles)
 		}
 	}
 }
@@ -637,5 +663,21 @@ func (x *AlertOwner) Visit(v state.Visitor) {
 		if v.Level() >= feature.SharedGTINs && state.VisitsRare(v, x.MasterData != nil) {
 			state.VisitOptional(v, "master_data", &x.MasterData)
 		}
+	}
+}
+
+func (x *StyleVariants) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Code).Strings(e, x.SKUs).Bool(x.IsBought))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Code)
+		state.VisitStrings(v, "skus", &x.SKUs)
+		d.Fields(1).Bool(&x.IsBought)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11 + len(x.Code)).AddStrings(x.SKUs)
+	} else {
+		v.String("code", &x.Code)
+		state.VisitStrings(v, "skus", &x.SKUs)
+		v.Bool("bought", &x.IsBought)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
 )
@@ -19,8 +20,12 @@ func (o *Interactions) clickHandler(kind string) func(c operators.Context, e *ev
 	return func(c operators.Context, e *event.Click) error {
 		f := event.Fact{Channel: e.Channel, Location: e.Location, SKU: e.SKU, Brand: e.Brand, Category: e.Category,
 			Campaign: e.Campaign, Quantity: e.Quantity, Currency: e.Currency, Query: e.Query, Score: e.Score}
-		if kind == "cart.added" || kind == "cart.removed" {
+		// A removal keeps the quantity 0, which stands for the whole line.
+		if kind == "cart.added" || kind == "cart.removed" && c.Level() < feature.CartLines {
 			f.Quantity = max(1, e.Quantity)
+		}
+		if e.Timezone != "" && c.Level() >= feature.CustomerZones {
+			f.Timezone = reference.FindReportedZone(e.Timezone) // an event that a Go program sends has met no decoder
 		}
 		decimals := o.decimalsOf(c, e.SKU)
 		f.Quantity, f.Amount = event.WholeUnits(f.Quantity, decimals), totalPrice(e.Price, e.Quantity, decimals)

@@ -63,8 +63,9 @@ type Interactions struct {
 
 	Off policy.OffReporter `opts:"part"`
 
-	Products operators.Broadcast[event.Product] `name:"products"`
-	Policies operators.Broadcast[event.Policy]  `name:"policies"`
+	Products operators.Broadcast[event.Product]  `name:"products"`
+	Styles   operators.Broadcast[reference.Item] `name:"styles"`
+	Policies operators.Broadcast[event.Policy]   `name:"policies"`
 
 	Redeem           operators.Out[event.RedemptionRequested]   `name:"redemption.forwarded" since:"feature.Coupons" shared:"true"` // to the coupon
 	CouponCampaigns  operators.Broadcast[event.Campaign]        `name:"coupon_campaigns"`
@@ -168,7 +169,11 @@ func (o *Interactions) newMessage(c operators.Context, kind string, who []event.
 		f.ID = c.Cause().ID
 	}
 	if f.SKU != "" {
-		if p := o.Products.Get(c, f.SKU); p != nil {
+		p := o.Products.Get(c, f.SKU)
+		if p == nil {
+			p, _ = reference.Catalogue{Products: o.Products, Styles: o.Styles}.FindStyle(c, f.SKU, f.Brand)
+		}
+		if p != nil {
 			f.Brand, f.Category = cmp.Or(f.Brand, p.Brand), cmp.Or(f.Category, p.Category)
 		}
 	}

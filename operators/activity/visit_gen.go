@@ -146,6 +146,7 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.Campaigns.Declare(d)
 	o.Off.Declare(d)
 	o.Products = operators.Reads[event.Product](d, "products")
+	o.Styles = operators.Reads[reference.Item](d, "styles")
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.CouponCampaigns = operators.Reads[event.Campaign](d, "coupon_campaigns")
 	o.DeletedCampaigns = operators.Reads[event.DeletedCampaign](d, "deleted_campaigns")

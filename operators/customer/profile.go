@@ -1,6 +1,8 @@
 package customer
 
 import (
+	"slices"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/calibration"
 	"anabranch.dev/operators/customer/profile"
@@ -53,8 +55,9 @@ func (pr *profileReader) newRanker(list []resident, now *profile.Inactivity) *pr
 	return r
 }
 
-// completeProfile adds what partials do not hold: presence, consents, traits, media and time zone.
-func (pr *profileReader) completeProfile(p *event.CustomerProfile, list []resident, at state.Time) {
+// completeProfile adds what partials do not hold: presence, consents, traits and media. It also sets the time zone.
+func (pr *profileReader) completeProfile(p *event.CustomerProfile, list []resident, at state.Time,
+	fold *profile.PartialProfile) {
 	p.Presence = presenceAt(list, at)
 	if pr.large == nil {
 		p.Consents, p.Media = pr.consents.mergeConsents(list), contactMedia(list)
@@ -65,11 +68,20 @@ func (pr *profileReader) completeProfile(p *event.CustomerProfile, list []reside
 	if pr.policies.traits.Enabled && pr.traits.hasTraits() {
 		p.Traits = pr.traits.currentTraits(p.Customer, list)
 	}
-	if p.Presence != nil {
-		if l := pr.locations.Get(pr.r, p.Presence.Location); l != nil {
+	p.Timezone = fold.FindTimezone(pr.findStoreZone)
+	if p.Presence != nil { // the store wins, since a traveller's device may still be set to the zone at home
+		if l := pr.locations.Get(pr.r, p.Presence.Location); l != nil && l.Timezone != "" {
 			p.Timezone = l.Timezone
 		}
 	}
+}
+
+// findStoreZone returns the time zone of a location that customers can visit, or "".
+func (pr *profileReader) findStoreZone(location string) string {
+	if l := pr.locations.Get(pr.r, location); l != nil && !l.IsRemote(pr.r) {
+		return l.Timezone
+	}
+	return ""
 }
 
 // readProfile builds a profile as of now, so that its value has decayed even if no tier or
@@ -77,14 +89,17 @@ func (pr *profileReader) completeProfile(p *event.CustomerProfile, list []reside
 func (pr *profileReader) readProfile(id string, list []resident) event.CustomerProfile {
 	parts, now := pr.readParts(id, list)
 	p := profile.BuildProfile(id, parts, now, pr.policies.value)
-	if len(p.Cases) > 0 {
-		var fold profile.Fold // the reader's own may be in use
+	var fold profile.Fold // the reader's own may be in use
+	if len(p.Cases) > 0 || slices.ContainsFunc(parts, (*profile.PartialProfile).HasTimezone) {
 		for _, part := range parts {
 			fold.AddPartial(part)
 		}
-		pr.dropLapsedCases(&p, fold.Finish(pr.policies.value))
 	}
-	pr.completeProfile(&p, list, pr.r.LogTime())
+	sum := fold.Finish(pr.policies.value)
+	if len(p.Cases) > 0 {
+		pr.dropLapsedCases(&p, sum)
+	}
+	pr.completeProfile(&p, list, pr.r.LogTime(), sum)
 	return p
 }
 

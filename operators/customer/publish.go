@@ -54,7 +54,7 @@ func (pb *publisher) publishCustomer(id string, membersChanged bool, trigger *ev
 	}
 	lists := pb.profiles.newRanker(list, now)
 	portrait := lists.BeginProfile(now)
-	pb.profiles.completeProfile(&portrait, list, at)
+	pb.profiles.completeProfile(&portrait, list, at, now.Partial())
 	if len(portrait.Cases) > 0 {
 		pb.profiles.dropLapsedCases(&portrait, now.Partial())
 	}

@@ -139,6 +139,10 @@ type ActionFacts struct {
 	// The delivery and return terms if the customer orders now. Set only if the recipient is the customer and the
 	// product is in stock.
 	Promise *Promise `v:"promise"`
+
+	// Set if `sku` is a style code. The stock figures are then totals of the style's variants; see
+	// docs/reference/features/products.md#clicks-on-a-style.
+	Style *StyleStock `v:"style" since:"feature.StyleInterest" rare:"true"`
 }
 
 // ActionItem is an SKU beside the one that an action is about.
@@ -147,6 +151,9 @@ type ActionItem struct {
 	New       bool       `v:"new"`        // true if the customer has neither bought nor viewed the product
 	StockHere int64      `v:"stock_here"` // the product's available units at the customer's location
 	Nearest   *StockNear `v:"nearest"`    // the nearest stock at another location, chosen like `facts.nearest`
+
+	// Set if `sku` is a style code, like `facts.style`.
+	Style *StyleStock `v:"style" since:"feature.StyleInterest" rare:"true"`
 }
 
 // StockNear is a place that has an SKU.

@@ -79,7 +79,7 @@ type Click struct {
 	Campaign string        `v:"campaign" privacy:"shown"`                  // the campaign
 	Price    state.Decimal `v:"price" privacy:"shown"`                     // the displayed price
 	Currency string        `v:"currency" privacy:"shown" rules:"currency"` // the currency of `price`
-	Quantity int64         `v:"quantity" privacy:"shown" rules:"quantity"` // the units, above 0
+	Quantity int64         `v:"quantity" privacy:"shown" rules:"quantity"` // the units, above 0; if omitted, `cart.removed` removes all units
 	Query    string        `v:"query" privacy:"query"`                     // the search text
 	Found    int64         `v:"found" rules:"signed"`                      // the number of search results; -1 if unknown
 	Score    int64         `v:"score"`                                     // a review's rating, on your scale from 1 to at most 100; 0 if unrated
@@ -87,6 +87,10 @@ type Click struct {
 
 	// The UTM campaign parameters; default: taken from `url`. See docs/reference/features/campaigns.md#utm-parameters.
 	UTM *UTM `v:"utm" since:"feature.CampaignReports" rare:"true"`
+
+	// The customer's time zone, such as `America/Los_Angeles`. An invalid value is ignored; see
+	// docs/reference/features/actions.md#time-zone.
+	Timezone string `v:"timezone" privacy:"timezone" since:"feature.CustomerZones" rare:"true"`
 }
 
 // StaffAssisted ("staff.assisted"): an employee has served a person.

@@ -25,6 +25,9 @@ func (e *Click) TrimToLevel(level uint64) state.Visitable {
 	if level < feature.CampaignReports {
 		trimmed.UTM = nil
 	}
+	if level < feature.CustomerZones {
+		trimmed.Timezone = ""
+	}
 	return &trimmed
 }
 

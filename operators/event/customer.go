@@ -40,6 +40,9 @@ type Fact struct {
 	// Ordered is the time of the order or sale that a cancellation or return refers to. A home sets that of
 	// a [FactUnnamed] to the day on which it is counted.
 	Ordered state.Time `v:"ordered"`
+
+	// Timezone is the IANA time zone that a click reports. The profile keeps the newest one. The timeline omits it.
+	Timezone string `v:"timezone" since:"feature.CustomerZones" rare:"true"`
 }
 
 // FactItem is a line of an order or a sale.

@@ -76,6 +76,24 @@ func FormatProduct(sku, name string, variant []Attribute) string {
 	return text
 }
 
+// StyleStock shows which variants of a style are in stock.
+type StyleStock struct {
+	Brand string `v:"brand"` // the style's brand
+	// Up to 8 variants that are in stock, beginning with those at the customer's location.
+	Variants []VariantStock `v:"variants"`
+	// True if only the sizes that the customer has bought and kept are counted.
+	IsOwnSize bool `v:"own_size"`
+	// True if some variants are not counted, because the style has too many or a stock lookup failed.
+	IsPartial bool `v:"partial"`
+}
+
+// VariantStock is the stock of one variant of a style.
+type VariantStock struct {
+	SKU       string `v:"sku"`             // the variant
+	Here      int64  `v:"stock_here"`      // the available units at the customer's location
+	Elsewhere int64  `v:"stock_elsewhere"` // the available units at all other locations
+}
+
 // ReviewCounted ("review.counted", → product, location and day) adds a review to the sums that reports read. It names no person.
 type ReviewCounted struct {
 	SKU      string     `v:"sku"`

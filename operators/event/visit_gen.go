@@ -121,6 +121,9 @@ func (x *ActionFacts) Visit(v state.Visitor) {
 		e.End(e.Fields(11).Strings(e, x.Viewed).Strings(e, x.Tried).String(x.SKU).Int(x.StockHere).Optional(e, x.Nearest != nil, x.Nearest).
 			Structs(e, len(x.Elsewhere), func(i int) state.Visitable { return &x.Elsewhere[i] }).String(x.Reason).
 			Structs(e, len(x.Others), func(i int) state.Visitable { return &x.Others[i] }).String(x.Order).String(x.Case).Optional(e, x.Promise != nil, x.Promise))
+		if e.Level() >= feature.StyleInterest && (x.Style != nil) {
+			e.End(e.Fields(1).Optional(e, x.Style != nil, x.Style))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStrings(v, "viewed", &x.Viewed)
 		state.VisitStrings(v, "tried", &x.Tried)
@@ -131,10 +134,16 @@ func (x *ActionFacts) Visit(v state.Visitor) {
 		state.VisitStructs(v, "others", &x.Others)
 		d.Fields(2).String(&x.Order).String(&x.Case)
 		state.VisitOptional(v, "promise", &x.Promise)
+		if d.Level() >= feature.StyleInterest && d.VisitsRare(false) {
+			state.VisitOptional(v, "style", &x.Style)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(59+len(x.SKU)+len(x.Reason)+len(x.Order)+len(x.Case)).AddStrings(x.Viewed).AddStrings(x.Tried).AddStruct(x.Nearest != nil, x.Nearest).
 			AddStructs(len(x.Elsewhere), func(i int) state.Visitable { return &x.Elsewhere[i] }).
 			AddStructs(len(x.Others), func(i int) state.Visitable { return &x.Others[i] }).AddStruct(x.Promise != nil, x.Promise)
+		if b.Level() >= feature.StyleInterest && (x.Style != nil) {
+			b.Add(5).AddStruct(x.Style != nil, x.Style)
+		}
 	} else {
 		state.VisitStrings(v, "viewed", &x.Viewed)
 		state.VisitStrings(v, "tried", &x.Tried)
@@ -147,22 +156,37 @@ func (x *ActionFacts) Visit(v state.Visitor) {
 		v.String("order", &x.Order)
 		v.String("case", &x.Case)
 		state.VisitOptional(v, "promise", &x.Promise)
+		if v.Level() >= feature.StyleInterest && state.VisitsRare(v, x.Style != nil) {
+			state.VisitOptional(v, "style", &x.Style)
+		}
 	}
 }
 
 func (x *ActionItem) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.SKU).Bool(x.New).Int(x.StockHere).Optional(e, x.Nearest != nil, x.Nearest))
+		if e.Level() >= feature.StyleInterest && (x.Style != nil) {
+			e.End(e.Fields(1).Optional(e, x.Style != nil, x.Style))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.SKU).Bool(&x.New).Int(&x.StockHere)
 		state.VisitOptional(v, "nearest", &x.Nearest)
+		if d.Level() >= feature.StyleInterest && d.VisitsRare(false) {
+			state.VisitOptional(v, "style", &x.Style)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(20+len(x.SKU)).AddStruct(x.Nearest != nil, x.Nearest)
+		if b.Level() >= feature.StyleInterest && (x.Style != nil) {
+			b.Add(5).AddStruct(x.Style != nil, x.Style)
+		}
 	} else {
 		v.String("sku", &x.SKU)
 		v.Bool("new", &x.New)
 		v.Int("stock_here", &x.StockHere)
 		state.VisitOptional(v, "nearest", &x.Nearest)
+		if v.Level() >= feature.StyleInterest && state.VisitsRare(v, x.Style != nil) {
+			state.VisitOptional(v, "style", &x.Style)
+		}
 	}
 }
 
@@ -609,8 +633,11 @@ func (x *Click) Visit(v state.Visitor) {
 		e.End(e.Fields(15).String(x.Session).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.Channel).String(x.Location).
 			String(x.SKU).String(x.Category).String(x.Brand).String(x.Campaign).Int(int64(x.Price)).String(x.Currency).Int(x.Quantity).String(x.Query).Int(x.Found).
 			Int(x.Score).String(x.URL))
-		if e.Level() >= feature.CampaignReports && (x.UTM != nil) {
+		if e.Level() >= feature.CampaignReports && (x.UTM != nil || x.Timezone != "") {
 			e.End(e.Fields(1).Optional(e, x.UTM != nil, x.UTM))
+		}
+		if e.Level() >= feature.CustomerZones && (x.Timezone != "") {
+			e.End(e.Fields(1).String(x.Timezone))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Session)
@@ -620,11 +647,17 @@ func (x *Click) Visit(v state.Visitor) {
 		if d.Level() >= feature.CampaignReports && d.VisitsRare(false) {
 			state.VisitOptional(v, "utm", &x.UTM)
 		}
+		if d.Level() >= feature.CustomerZones && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Timezone)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(91+len(x.Session)+len(x.Channel)+len(x.Location)+len(x.SKU)+len(x.Category)+len(x.Brand)+len(x.Campaign)+len(x.Currency)+len(x.Query)+len(x.URL)).
 			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
-		if b.Level() >= feature.CampaignReports && (x.UTM != nil) {
+		if b.Level() >= feature.CampaignReports && (x.UTM != nil || x.Timezone != "") {
 			b.Add(5).AddStruct(x.UTM != nil, x.UTM)
+		}
+		if b.Level() >= feature.CustomerZones && (x.Timezone != "") {
+			b.Add(5 + len(x.Timezone))
 		}
 	} else {
 		v.String("session", &x.Session)
@@ -642,8 +675,11 @@ func (x *Click) Visit(v state.Visitor) {
 		v.Int("found", &x.Found)
 		v.Int("score", &x.Score)
 		v.String("url", &x.URL)
-		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.UTM != nil) {
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.UTM != nil || x.Timezone != "") {
 			state.VisitOptional(v, "utm", &x.UTM)
+		}
+		if v.Level() >= feature.CustomerZones && state.VisitsRare(v, x.Timezone != "") {
+			v.String("timezone", &x.Timezone)
 		}
 	}
 }
@@ -2017,6 +2053,9 @@ func (x *Fact) Visit(v state.Visitor) {
 			String(x.District).String(x.SKU).String(x.Brand).String(x.Category).Int(x.Quantity).Int(int64(x.Amount)).String(x.Currency).String(x.Staff).String(x.Order).
 			String(x.Receipt).String(x.Case).String(x.Campaign).String(x.Medium).String(x.Query).String(x.Reason).Int(x.Score).
 			Optional(e, x.Destination != nil, x.Destination).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).Int(int64(x.Ordered)))
+		if e.Level() >= feature.CustomerZones && (x.Timezone != "") {
+			e.End(e.Fields(1).String(x.Timezone))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(24).String(&x.Kind).Int((*int64)(&x.Time)).Int((*int64)(&x.Until)).String(&x.Source).String(&x.ID).String(&x.Channel).String(&x.Location).
 			String(&x.Zone).String(&x.District).String(&x.SKU).String(&x.Brand).String(&x.Category).Int(&x.Quantity).Int((*int64)(&x.Amount)).String(&x.Currency).
@@ -2024,10 +2063,16 @@ func (x *Fact) Visit(v state.Visitor) {
 		state.VisitOptional(v, "destination", &x.Destination)
 		state.VisitStructs(v, "items", &x.Items)
 		d.Fields(1).Int((*int64)(&x.Ordered))
+		if d.Level() >= feature.CustomerZones && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Timezone)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(159+len(x.Kind)+len(x.Source)+len(x.ID)+len(x.Channel)+len(x.Location)+len(x.Zone)+len(x.District)+len(x.SKU)+len(x.Brand)+len(x.Category)+len(x.Currency)+
 			len(x.Staff)+len(x.Order)+len(x.Receipt)+len(x.Case)+len(x.Campaign)+len(x.Medium)+len(x.Query)+len(x.Reason)).AddStruct(x.Destination != nil, x.Destination).
 			AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] })
+		if b.Level() >= feature.CustomerZones && (x.Timezone != "") {
+			b.Add(5 + len(x.Timezone))
+		}
 	} else {
 		v.String("kind", &x.Kind)
 		v.Time("time", &x.Time)
@@ -2056,6 +2101,9 @@ func (x *Fact) Visit(v state.Visitor) {
 		state.VisitOptional(v, "destination", &x.Destination)
 		state.VisitStructs(v, "items", &x.Items)
 		v.Time("ordered", &x.Ordered)
+		if v.Level() >= feature.CustomerZones && state.VisitsRare(v, x.Timezone != "") {
+			v.String("timezone", &x.Timezone)
+		}
 	}
 }
 
@@ -5928,6 +5976,37 @@ func (x *DeclaredTrait) Visit(v state.Visitor) {
 	} else {
 		v.String("trait", &x.Trait)
 		state.VisitStrings(v, "values", &x.Values)
+	}
+}
+
+func (x *StyleStock) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Brand).Structs(e, len(x.Variants), func(i int) state.Visitable { return &x.Variants[i] }).Bool(x.IsOwnSize).Bool(x.IsPartial))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Brand)
+		state.VisitStructs(v, "variants", &x.Variants)
+		d.Fields(2).Bool(&x.IsOwnSize).Bool(&x.IsPartial)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(12+len(x.Brand)).AddStructs(len(x.Variants), func(i int) state.Visitable { return &x.Variants[i] })
+	} else {
+		v.String("brand", &x.Brand)
+		state.VisitStructs(v, "variants", &x.Variants)
+		v.Bool("own_size", &x.IsOwnSize)
+		v.Bool("partial", &x.IsPartial)
+	}
+}
+
+func (x *VariantStock) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.SKU).Int(x.Here).Int(x.Elsewhere))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.SKU).Int(&x.Here).Int(&x.Elsewhere)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.SKU))
+	} else {
+		v.String("sku", &x.SKU)
+		v.Int("stock_here", &x.Here)
+		v.Int("stock_elsewhere", &x.Elsewhere)
 	}
 }
 

@@ -9,6 +9,9 @@ type TimeZones struct{ timezone.Zones }
 // TranslateZone returns the IANA name of a zone that Windows names, and any other name as it is.
 func TranslateZone(name string) string { return timezone.Translate(name) }
 
+// FindReportedZone returns the IANA name of the time zone that a device reports, or "" if there is no such zone.
+func FindReportedZone(text string) string { return timezone.FindReported(text) }
+
 const minutesPerDay = timezone.MinutesPerDay
 
 // ParseMinute reads a time of day as "21:30", in minutes since midnight; "24:00" is

@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -13,6 +14,8 @@ import (
 // since it may lag behind.
 type Styled struct {
 	Row string `v:"row"`
+
+	CodeRow string `v:"code_row" since:"feature.StyleInterest" rare:"true"` // see [formatCodePrefix]
 }
 
 // StylePrefix is the row prefix of the SKUs of a product's style. It is a hash, because a brand may have any length.
@@ -22,21 +25,37 @@ func StylePrefix(p *event.Product) string {
 
 // indexStyle follows a new version of a product.
 func (o *Operator) indexStyle(c operators.Context, e *event.Product) {
-	row := ""
+	var now Styled
 	if !e.Deleted && e.Style != "" {
-		row = StylePrefix(e) + e.SKU
+		now.Row = StylePrefix(e) + e.SKU
+	}
+	if now.Row != "" && c.Level() >= feature.StyleInterest {
+		now.CodeRow = formatCodePrefix(e.Style) + now.Row
 	}
 	before, _ := o.styled.Get(c, "")
-	if before.Row == row {
+	if before == now {
 		return
 	}
+	o.moveStyleRow(c, before.Row, now.Row, e.SKU)
+	o.moveStyleRow(c, before.CodeRow, now.CodeRow, e.SKU)
 	if before.Row != "" {
-		o.Styles.Withdraw(c, before.Row)
 		o.styled.Delete(c, "")
 	}
-	if row != "" {
-		o.Styles.Publish(c, row, Item{SKU: e.SKU})
-		o.styled.Set(c, "", Styled{Row: row})
+	if now.Row != "" {
+		o.styled.Set(c, "", now)
+	}
+}
+
+// moveStyleRow replaces an SKU's row in the index of styles. Either row may be empty.
+func (o *Operator) moveStyleRow(c operators.Context, from, to, sku string) {
+	if from == to {
+		return
+	}
+	if from != "" {
+		o.Styles.Withdraw(c, from)
+	}
+	if to != "" {
+		o.Styles.Publish(c, to, Item{SKU: sku})
 	}
 }
 

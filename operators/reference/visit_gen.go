@@ -428,12 +428,24 @@ func (x *EarlyClaims) Visit(v state.Visitor) {
 func (x *Styled) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).String(x.Row))
+		if e.Level() >= feature.StyleInterest && (x.CodeRow != "") {
+			e.End(e.Fields(1).String(x.CodeRow))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Row)
+		if d.Level() >= feature.StyleInterest && d.VisitsRare(false) {
+			d.Fields(1).String(&x.CodeRow)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5 + len(x.Row))
+		if b.Level() >= feature.StyleInterest && (x.CodeRow != "") {
+			b.Add(5 + len(x.CodeRow))
+		}
 	} else {
 		v.String("row", &x.Row)
+		if v.Level() >= feature.StyleInterest && state.VisitsRare(v, x.CodeRow != "") {
+			v.String("code_row", &x.CodeRow)
+		}
 	}
 }
 

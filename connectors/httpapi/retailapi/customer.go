@@ -77,6 +77,9 @@ type Customer struct {
 	Calibration   *calibration.ChanceCalibration `v:"chance_calibration"`
 	HeldOut       []string                       `v:"held_out" rare:"true"`        // the hold-outs that keep marketing from them
 	HoldOutTotals []holdout.Total                `v:"hold_out_totals" rare:"true"` // what they have bought during hold-outs, in either arm
+
+	// The time zone that the customer's clicks report, or that of a store in which the customer is or has been since.
+	Timezone string `v:"timezone" rare:"true"`
 }
 
 type customerInput struct {
@@ -119,6 +122,6 @@ func (a *customerAPI) getCustomer(ctx context.Context, in *customerInput) (*rout
 		Cases: k.Cases, Consents: k.Consents, Traits: k.Traits, Media: k.Media, FirstTouch: k.FirstTouch, LastTouch: k.LastTouch,
 		Segments: p.Segments, Timeline: p.Timeline, Next: *next, Links: p.Links, LinksTotal: p.LinksTotal, PurchaseChance: p.PurchaseChance,
 		Calibration: p.Calibration,
-		HeldOut:     p.HeldOut, HoldOutTotals: p.HoldOutTotals,
+		HeldOut:     p.HeldOut, HoldOutTotals: p.HoldOutTotals, Timezone: k.Timezone,
 	}, p.index, nil)
 }

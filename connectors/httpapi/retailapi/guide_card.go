@@ -1,6 +1,7 @@
 package retailapi
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"net/http"
@@ -93,10 +94,15 @@ func (a *guideAPI) openCard(ctx context.Context, in *backend.EventBody) (*route.
 	}
 	card := describeCard(served)
 	if card.AllowsAdvice {
-		if card.Interests, err = a.listInterests(ctx, served, store); err != nil {
+		question := &action.ShortlistQuestion{Profile: served.Profile, Location: store}
+		list, err := findShortlist(ctx, a.Stages, question, connectors.Stale)
+		if err != nil {
 			return nil, problem.Of("stock", err)
 		}
-		if card.Suggestions, err = a.listSuggestions(ctx, served, store, card.Interests); err != nil {
+		if card.Interests, err = a.listInterests(ctx, served, list); err != nil {
+			return nil, problem.Of("stock", err)
+		}
+		if card.Suggestions, err = a.listSuggestions(ctx, list, card.Interests); err != nil {
 			return nil, problem.Of("stock", err)
 		}
 	}
@@ -152,21 +158,38 @@ func nameInterest(x *event.Interest) string {
 	return ""
 }
 
-func (a *guideAPI) listInterests(ctx context.Context, served *servedCustomer, store string) ([]GuideInterest, error) {
+func (a *guideAPI) listInterests(ctx context.Context, served *servedCustomer,
+	list *action.Shortlist) ([]GuideInterest, error) {
 	shown := slices.DeleteFunc(slices.Clone(served.Profile.Interests), func(x event.Interest) bool {
-		return x.SKU == "" || nameInterest(&x) == "" || !served.allowsAdvice(x.Brand)
+		return x.SKU == "" || nameInterest(&x) == "" || !served.allowsAdvice(x.Brand) ||
+			list.FindVariants(x.SKU).IsBought
 	})
 	return backend.ReadFound(ctx, keepFirst(shown, shownInterests), func(ctx context.Context, x event.Interest) (*GuideInterest, error) {
-		found, err := a.findStock(ctx, &event.StockRequested{SKU: x.SKU, Location: store})
+		isHere, pools, err := a.locateAny(ctx, list.FindVariants(x.SKU).SKUs, list.Location)
 		if err != nil {
 			return nil, err
 		}
-		item := &GuideInterest{SKU: x.SKU, Reason: nameInterest(&x), IsHere: found.Here > 0, Elsewhere: []GuidePlace{}}
-		if !item.IsHere {
-			item.Elsewhere = listPlaces(found.Places)
-		}
-		return item, nil
+		return &GuideInterest{SKU: x.SKU, Reason: nameInterest(&x), IsHere: isHere, Elsewhere: listPlaces(pools)}, nil
 	})
+}
+
+// locateAny reports whether a store has any of some SKUs. If it has none, it returns the pools that do, nearest first.
+func (a *guideAPI) locateAny(ctx context.Context, skus []string, store string) (bool, []event.StockNear, error) {
+	var pools []event.StockNear
+	for _, sku := range skus {
+		found, err := a.findStock(ctx, &event.StockRequested{SKU: sku, Location: store})
+		if err != nil {
+			return false, nil, err
+		}
+		if found.Here > 0 {
+			return true, nil, nil
+		}
+		pools = append(pools, found.Places...)
+	}
+	slices.SortStableFunc(pools, func(a, b event.StockNear) int {
+		return cmp.Compare(uint64(a.Metres-1), uint64(b.Metres-1)) // an unknown distance is 0, and so sorts last
+	})
+	return false, pools, nil
 }
 
 // listPlaces names a location once, however many of its pools have the item.
@@ -180,12 +203,9 @@ func listPlaces(pools []event.StockNear) []GuidePlace {
 	return keepFirst(places, shownPlaces)
 }
 
-func (a *guideAPI) listSuggestions(ctx context.Context, served *servedCustomer, store string, shown []GuideInterest) ([]GuideSuggestion, error) {
-	list, err := findShortlist(ctx, a.Stages, &action.ShortlistQuestion{Profile: served.Profile, Location: store}, connectors.Stale)
-	if err != nil {
-		return nil, err
-	}
-	rest := action.Shortlist{Location: store}
+func (a *guideAPI) listSuggestions(ctx context.Context, list *action.Shortlist,
+	shown []GuideInterest) ([]GuideSuggestion, error) {
+	rest := action.Shortlist{Location: list.Location, Styles: list.Styles}
 	rest.Items = slices.DeleteFunc(slices.Clone(list.Items), func(x action.Recommendation) bool {
 		return !x.Consent || slices.ContainsFunc(shown, func(i GuideInterest) bool { return i.SKU == x.SKU })
 	})

@@ -67,8 +67,8 @@ func (x *Customer) Visit(v state.Visitor) {
 			Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).Struct(e, &x.Next).
 			Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).Int(x.LinksTotal).Int(int64(x.PurchaseChance)).
 			Optional(e, x.Calibration != nil, x.Calibration))
-		if len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 {
-			e.End(e.Fields(2).Strings(e, x.HeldOut).Structs(e, len(x.HoldOutTotals), func(i int) state.Visitable { return &x.HoldOutTotals[i] }))
+		if len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.Timezone != "" {
+			e.End(e.Fields(3).Strings(e, x.HeldOut).Structs(e, len(x.HoldOutTotals), func(i int) state.Visitable { return &x.HoldOutTotals[i] }).String(x.Timezone))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Customer)
@@ -97,6 +97,7 @@ func (x *Customer) Visit(v state.Visitor) {
 		if d.VisitsRare(false) {
 			state.VisitStrings(v, "held_out", &x.HeldOut)
 			state.VisitStructs(v, "hold_out_totals", &x.HoldOutTotals)
+			d.Fields(1).String(&x.Timezone)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(141+len(x.Customer)).AddStrings(x.Aliases).AddStrings(x.Identifiers).AddStruct(true, &x.Value).
@@ -109,8 +110,8 @@ func (x *Customer) Visit(v state.Visitor) {
 			AddStruct(x.FirstTouch != nil, x.FirstTouch).AddStruct(x.LastTouch != nil, x.LastTouch).
 			AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).AddStruct(true, &x.Next).
 			AddStructs(len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).AddStruct(x.Calibration != nil, x.Calibration)
-		if len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 {
-			b.Add(10).AddStrings(x.HeldOut).AddStructs(len(x.HoldOutTotals), func(i int) state.Visitable { return &x.HoldOutTotals[i] })
+		if len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.Timezone != "" {
+			b.Add(15+len(x.Timezone)).AddStrings(x.HeldOut).AddStructs(len(x.HoldOutTotals), func(i int) state.Visitable { return &x.HoldOutTotals[i] })
 		}
 	} else {
 		v.String("customer", &x.Customer)
@@ -138,9 +139,10 @@ func (x *Customer) Visit(v state.Visitor) {
 		v.Int("links_total", &x.LinksTotal)
 		v.Decimal("purchase_chance", &x.PurchaseChance)
 		state.VisitOptional(v, "chance_calibration", &x.Calibration)
-		if state.VisitsRare(v, len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0) {
+		if state.VisitsRare(v, len(x.HeldOut) > 0 || len(x.HoldOutTotals) > 0 || x.Timezone != "") {
 			state.VisitStrings(v, "held_out", &x.HeldOut)
 			state.VisitStructs(v, "hold_out_totals", &x.HoldOutTotals)
+			v.String("timezone", &x.Timezone)
 		}
 	}
 }

@@ -28,6 +28,7 @@ type analyticsCall struct {
 	times                        callTimes // from which time is found
 	identifiers                  []rawIdentifier
 	session, channel, url, query string
+	timezone                     string           // of the visitor's device
 	utm                          *event.UTM       // the campaign that has brought the visitor, if any
 	properties                   document.Loose   // of the call as a whole
 	subjects                     []document.Loose // products or promotions, an event each; none: the properties describe it

@@ -112,7 +112,9 @@ func (t *translation) rees46Click(fields []string) {
 	t.AddString("category", cmp.Or(fields[rees46Category], fields[rees46CategoryID]))
 	t.AddString("brand", fields[rees46Brand])
 	t.AddString("price", fields[rees46Price])
-	t.AddNumber("quantity", "1")
+	if fields[rees46Type] != "remove_from_cart" { // a removal without a quantity removes the whole line
+		t.AddNumber("quantity", "1")
+	}
 }
 
 // rees46Sale makes one receipt per purchase, since rows are not grouped.

@@ -39,7 +39,7 @@ var snowplowColumns = [...]string{
 	1: "platform", 77: "useragent",
 	47: "mkt_medium", 48: "mkt_source", 51: "mkt_campaign",
 	52: "contexts", 58: "unstruct_event", 119: "dvce_sent_tstamp", 123: "domain_sessionid", 124: "derived_tstamp",
-	126: "event_name", 130: "true_tstamp",
+	100: "os_timezone", 126: "event_name", 130: "true_tstamp",
 }
 
 // snowplowKinds maps the tracker protocol's kinds of event to their enriched names.
@@ -103,6 +103,7 @@ func readSnowplow(root document.Loose) *analyticsCall {
 		id:             root.FindText("event_id", "eid"),
 		source:         "snowplow",
 		times:          snowplowTimes(root),
+		timezone:       root.FindText("os_timezone", "tz"), // not geo_timezone: the IP address may be a server's
 		session:        cmp.Or(root.FindText("domain_sessionid", "sid"), app.FindText("sessionId")),
 		url:            root.FindText("page_url", "url"),
 		identifiers: []rawIdentifier{

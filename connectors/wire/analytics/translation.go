@@ -99,6 +99,7 @@ func (c *analyticsCall) writeClick(t *translation, subject document.Loose) {
 	page, _, _ = strings.Cut(page, "?")
 	t.AddString("url", page)
 	t.AddString("query", c.query)
+	t.AddString("timezone", c.timezone)
 	t.AddString("category", cmp.Or(subject.FindMember("category").ListItems()...).AsText())
 	t.AddString("brand", subject.FindText("brand"))
 	t.AddString("currency", strings.ToUpper(cmp.Or(subject.FindText("currency"), c.properties.FindText("currency"))))

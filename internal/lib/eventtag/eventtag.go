@@ -46,6 +46,7 @@ const (
 	Pseudonym          // replaced by a keyed hash, so that equal values still match
 	Description        // describes a person; replaced by keyed hashes that let similar values match
 	Dropped            // never stored
+	Timezone           // replaced by the zone's IANA name, and dropped if it names no zone
 )
 
 // Rule is a set of rules.
@@ -88,7 +89,7 @@ type word struct {
 // classes is indexed by Class.
 var classes = []word{
 	{}, {"kept", Text}, {"shown", String | Integer | Decimal}, {"remark", Text}, {"reason", Text}, {"query", Text}, {"url", Text},
-	{"pseudonym", Text | Identifiers}, {"description", String}, {"dropped", Text},
+	{"pseudonym", Text | Identifiers}, {"description", String}, {"dropped", Text}, {"timezone", String},
 }
 
 // rules is indexed by the bit of a Rule.

@@ -11,8 +11,8 @@
 //
 // Start at [PartialProfile.AddFact] and [BuildProfile]. Then:
 //
-//   - What a fact adds: engagement.go, and the entries in purchase.go, visit.go, goods.go, affinity.go
-//     and anonymous.go. conversion.go has amounts in other currencies.
+//   - What a fact adds: engagement.go, and the entries in purchase.go, visit.go, goods.go, affinity.go,
+//     anonymous.go and timezone.go. conversion.go has amounts in other currencies.
 //   - How partials add up: partial.go and list.go; total.go for a customer with very many.
 //   - What a full list keeps: keep.go, and earlier.go for the purchases that it has dropped.
 //   - Value, tier and stages: value.go, with diminishing.go, forecast.go and decay.go. inactivity.go follows them

@@ -77,6 +77,9 @@ func (p *PartialProfile) setToFact(f *event.Fact) {
 	if f.Destination != nil {
 		p.Destination = Destination{Time: f.Time, Lat: f.Destination.Lat, Lon: f.Destination.Lon}
 	}
+	if f.Timezone != "" {
+		p.Timezone, p.TimezoneAt = f.Timezone, f.Time
+	}
 	d, acted, counts := engagementOf(f.Kind)
 	if acted {
 		p.First = touchOf(f)

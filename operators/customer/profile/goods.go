@@ -112,6 +112,9 @@ func skuOf(f *event.Fact, item *event.FactItem) SKU {
 	case "cart.added":
 		s.Carted = []CartChange{{Time: f.Time, Units: units}}
 	case "cart.removed":
+		if item.Quantity == 0 { // below feature.CartLines every removal has a quantity
+			units = wholeCartLine
+		}
 		s.Carted = []CartChange{{Time: f.Time, Units: -units}}
 	case "order.placed", "sale.completed":
 		s.Bought, s.LastBought = units, f.Time
@@ -123,6 +126,10 @@ func skuOf(f *event.Fact, item *event.FactItem) SKU {
 
 // maxUnits bounds what one fact can add, so that sums never overflow.
 const maxUnits = 1_000_000
+
+// wholeCartLine is what a removal without a quantity takes out of the cart. It is more than all kept changes of an SKU
+// can have added, so the removal empties the line in any order of arrival.
+const wholeCartLine = maxCartChanges * maxUnits
 
 func (s *SKU) compareKey(o *SKU) int { return strings.Compare(s.SKU, o.SKU) }
 

@@ -55,6 +55,7 @@ func TestCartAndFavourite(t *testing.T) {
 	fact := func(kind string, day int64) event.Fact {
 		return event.Fact{Kind: kind, Time: on(day), SKU: "a", Quantity: 2}
 	}
+	wholeLine := event.Fact{Kind: "cart.removed", Time: on(2), SKU: "a"}
 	for _, test := range []struct {
 		facts     []event.Fact
 		inCart    int64
@@ -62,6 +63,8 @@ func TestCartAndFavourite(t *testing.T) {
 	}{
 		{[]event.Fact{fact("cart.added", 1), fact("product.favourited", 1)}, 2, true},
 		{[]event.Fact{fact("cart.removed", 2), fact("cart.added", 1), fact("product.unfavourited", 2), fact("product.favourited", 1)}, 0, false},
+		{[]event.Fact{wholeLine, fact("cart.added", 1), fact("cart.added", 0)}, 0, false},
+		{[]event.Fact{fact("cart.added", 3), wholeLine, fact("cart.added", 1)}, 2, false},
 		{[]event.Fact{fact("sale.completed", 2), fact("cart.added", 1)}, 0, false},
 		{[]event.Fact{fact("cart.added", 3), fact("sale.completed", 2), fact("cart.added", 1)}, 2, false},
 	} {

@@ -21,6 +21,7 @@ import (
 //	list    Channels: text Channel; number Newest − Last
 //	list    Cases: text Case; number Asked, Resolved
 //	list    Anonymous: text Channel, Location; number Day, Orders
+//	text    Timezone, and number Newest − TimezoneAt, unless Timezone is empty
 //
 // The brands come first, so that a [Ranker] can stop after them. A difference of times is shorter than
 // a time, and often 0. The entries of the three long lists, Brands, Stays and Purchases, refer to nothing
@@ -98,6 +99,9 @@ func (p *PartialProfile) pack(b packer) packer {
 	b = b.addLength(len(p.Anonymous))
 	for _, x := range p.Anonymous {
 		b = b.addText(x.Channel).addText(x.Location).addNumbers(x.Day, x.Orders)
+	}
+	if p.HasTimezone() {
+		b = b.addText(p.Timezone).addNumbers(int64(p.Newest - p.TimezoneAt))
 	}
 	return b
 }
@@ -188,6 +192,12 @@ func (p *PartialProfile) unpack(packed string) {
 		channel, location := u.readText(), u.readText()
 		u.readNumbers(n[:2])
 		p.Anonymous[i] = AnonymousOrders{n[0], channel, location, n[1]}
+	}
+	p.Timezone, p.TimezoneAt = "", 0
+	if u.hasMore() {
+		p.Timezone = u.readText()
+		u.readNumbers(n[:1])
+		p.TimezoneAt = p.Newest - state.Time(n[0])
 	}
 }
 

@@ -61,6 +61,8 @@ func TestPackedLayouts(t *testing.T) {
 			01 0163 01
 			01 0164 0102
 			01 0161 0162 0102`},
+		{"time zone", (&PartialProfile{Newest: 9, Timezone: "a", TimezoneAt: 7}).pack(nil),
+			"00 090909 000000000000000000 0000000000000000 00000000000000 0161 02"},
 		{"goods", goods.pack(nil), "01 0161 0162 0163 01020304050607 01 0809  01 0163 01020304050607"},
 		{"fact", journal, factGoods + `
 			2900 04050607 010809

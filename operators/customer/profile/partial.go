@@ -40,6 +40,10 @@ type PartialProfile struct {
 	TimelineRows int64   `v:"items" since:"feature.GoodsJournal"` // in addition to those that its member counts
 
 	Earlier []byte `v:"earlier" since:"feature.KeptInterests" rare:"true"` // see [Goods]
+
+	// The IANA zone of the newest click that has reported one, and that click's time; see timezone.go.
+	Timezone   string     `v:"timezone" since:"feature.CustomerZones" rare:"true"`
+	TimezoneAt state.Time `v:"timezone_at" since:"feature.CustomerZones" rare:"true"`
 }
 
 // Limits are how many entries the lists of a partial keep, for readers who must know whether one is complete.
@@ -54,6 +58,9 @@ func (p *PartialProfile) MostBytes() int {
 		perEntry*(len(p.Stays)+len(p.Days)+len(p.Purchases)+len(p.Weeks)+len(p.Channels)+len(p.Brands)+len(p.Cases)+len(p.Anonymous))
 	for _, t := range [...]*event.Touch{&p.First, &p.Last} {
 		n += len(t.Kind) + len(t.Channel) + len(t.Location) + len(t.Campaign)
+	}
+	if p.HasTimezone() {
+		n += perEntry + len(p.Timezone)
 	}
 	addGoods := func(g Goods) {
 		n += perEntry*(1+len(g.Categories)) + perSKU*len(g.SKUs) + nameBytes(g.SKUs) + nameBytes(g.Categories) + len(g.Earlier)
@@ -157,6 +164,9 @@ func (p *PartialProfile) mergePartial(o *PartialProfile) {
 	p.Spent, p.Returned = saturatingAdd(p.Spent, o.Spent), saturatingAdd(p.Returned, o.Returned)
 	if o.Destination.compare(&p.Destination) > 0 {
 		p.Destination = o.Destination
+	}
+	if o.HasTimezone() {
+		p.mergeTimezone(o.Timezone, o.TimezoneAt)
 	}
 	p.Days = mergeInto(p.Days, o.Days)
 	p.Purchases = mergeInto(p.Purchases, o.Purchases)

@@ -141,6 +141,12 @@ func facts(t *rapid.T, kinds []string, least int) []event.Fact {
 			SKU:     fmt.Sprint("sku-", sku), Brand: fmt.Sprint("brand-", sku%7), Category: fmt.Sprint("category-", sku%3),
 			Quantity: rapid.Int64Range(1, 3).Draw(t, "quantity"), Amount: state.Decimal(rapid.Int64Range(0, 200).Draw(t, "amount")) * state.One,
 		}
+		if f.Kind == "product.viewed" {
+			f.Timezone = rapid.SampledFrom([]string{"", "Asia/Tokyo", "Europe/Paris"}).Draw(t, "timezone")
+		}
+		if f.Kind == "cart.removed" {
+			f.Quantity-- // 0 removes the whole line
+		}
 		if f.Kind == event.FactVisitEnded {
 			f.Location, f.Until = fmt.Sprint("store-", sku%2), f.Time+state.Time(rapid.IntRange(0, 120).Draw(t, "minutes"))*state.Minute
 		}

@@ -332,8 +332,11 @@ func (x *PartialProfile) Visit(v state.Visitor) {
 		if e.Level() >= feature.GoodsJournal {
 			e.End(e.Fields(2).Structs(e, len(x.Journal), func(i int) state.Visitable { return &x.Journal[i] }).Int(x.TimelineRows))
 		}
-		if e.Level() >= feature.KeptInterests && (len(x.Earlier) > 0) {
+		if e.Level() >= feature.KeptInterests && (len(x.Earlier) > 0 || x.Timezone != "" || x.TimezoneAt != 0) {
 			e.End(e.Fields(1).Bytes(x.Earlier))
+		}
+		if e.Level() >= feature.CustomerZones && (x.Timezone != "" || x.TimezoneAt != 0) {
+			e.End(e.Fields(2).String(x.Timezone).Int(int64(x.TimezoneAt)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "first", &x.First)
@@ -359,6 +362,9 @@ func (x *PartialProfile) Visit(v state.Visitor) {
 		if d.Level() >= feature.KeptInterests && d.VisitsRare(false) {
 			d.Fields(1).Bytes(&x.Earlier)
 		}
+		if d.Level() >= feature.CustomerZones && d.VisitsRare(false) {
+			d.Fields(2).String(&x.Timezone).Int((*int64)(&x.TimezoneAt))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(128).AddStruct(true, &x.First).AddStruct(true, &x.Last).AddStructs(len(x.Stays), func(i int) state.Visitable { return &x.Stays[i] }).
 			AddStructs(len(x.Days), func(i int) state.Visitable { return &x.Days[i] }).AddStructs(len(x.Purchases), func(i int) state.Visitable { return &x.Purchases[i] }).
@@ -370,8 +376,11 @@ func (x *PartialProfile) Visit(v state.Visitor) {
 		if b.Level() >= feature.GoodsJournal {
 			b.Add(14).AddStructs(len(x.Journal), func(i int) state.Visitable { return &x.Journal[i] })
 		}
-		if b.Level() >= feature.KeptInterests && (len(x.Earlier) > 0) {
+		if b.Level() >= feature.KeptInterests && (len(x.Earlier) > 0 || x.Timezone != "" || x.TimezoneAt != 0) {
 			b.Add(5 + len(x.Earlier))
+		}
+		if b.Level() >= feature.CustomerZones && (x.Timezone != "" || x.TimezoneAt != 0) {
+			b.Add(14 + len(x.Timezone))
 		}
 	} else {
 		state.VisitStruct(v, "first", &x.First)
@@ -398,8 +407,12 @@ func (x *PartialProfile) Visit(v state.Visitor) {
 			state.VisitStructs(v, "journal", &x.Journal)
 			v.Int("items", &x.TimelineRows)
 		}
-		if v.Level() >= feature.KeptInterests && state.VisitsRare(v, len(x.Earlier) > 0) {
+		if v.Level() >= feature.KeptInterests && state.VisitsRare(v, len(x.Earlier) > 0 || x.Timezone != "" || x.TimezoneAt != 0) {
 			v.Bytes("earlier", &x.Earlier)
+		}
+		if v.Level() >= feature.CustomerZones && state.VisitsRare(v, x.Timezone != "" || x.TimezoneAt != 0) {
+			v.String("timezone", &x.Timezone)
+			v.Time("timezone_at", &x.TimezoneAt)
 		}
 	}
 }

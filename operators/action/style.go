@@ -1,0 +1,151 @@
+package action
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/reference"
+)
+
+// A profile keeps a click on a style under the style's code, and a purchase under the SKU that was bought. This file
+// joins the two when a decision reads them, so a click costs the same for a style of any size.
+
+// findReportedBrand returns the brand that the customer's events have given for an SKU or a style code, or "".
+func (tx *txn) findReportedBrand(code string) string {
+	if tx.trigger.SKU == code && tx.trigger.Brand != "" {
+		return tx.trigger.Brand
+	}
+	return cmp.Or(findInterest(tx.profile.Interests, code), noInterest).Brand
+}
+
+var noInterest = &event.Interest{}
+
+// findProduct returns the record of an SKU. For a style code without a record, it returns what the style's variants
+// usually share. It returns nil for any other code.
+func (o *Operator) findProduct(r operators.Reader, code string) *event.Product {
+	if p := o.Products.Get(r, code); p != nil {
+		return p
+	}
+	first, _ := o.openCatalogue().FindStyle(r, code, "")
+	if first == nil {
+		return nil
+	}
+	shared := &event.Product{SKU: code, Brand: first.Brand, Category: first.Category, Decimals: first.Decimals,
+		ReturnDays: first.ReturnDays, WarrantyDays: first.WarrantyDays}
+	for p := range o.openCatalogue().WalkStyle(r, first) {
+		if p.SKU == first.SKU {
+			continue
+		}
+		if p.Name == first.Name { // some shops put the size into the name
+			shared.Name = p.Name
+		}
+		break
+	}
+	return shared
+}
+
+// describeStyleInterest returns the customer's interest in a style, with its brand, category and purchases. own is the
+// profile's entry for the style, or nil.
+func (tx *txn) describeStyleInterest(style *StockLookup, own *event.Interest) *event.Interest {
+	x := *cmp.Or(own, noInterest)
+	x.SKU, x.Brand = style.SKU, cmp.Or(style.Style.Brand, x.Brand)
+	if first, _ := tx.o.openCatalogue().FindStyle(tx.r, x.SKU, x.Brand); first != nil {
+		x.Category = cmp.Or(x.Category, first.Category)
+	}
+	return tx.sizes.addVariantPurchases(tx.o, tx.r, tx.profile, &x)
+}
+
+// addVariantPurchases returns a copy of an interest in a style, with the variants that the customer has bought and
+// kept. Any other interest, or nil, is returned as it is.
+func (k *keptSizes) addVariantPurchases(o *Operator, r operators.Reader, profile *event.CustomerProfile,
+	x *event.Interest) *event.Interest {
+	if x == nil || len(profile.Bought)+len(profile.Earlier) == 0 {
+		return x
+	}
+	first, _ := o.openCatalogue().FindStyle(r, x.SKU, x.Brand)
+	if first == nil {
+		return x
+	}
+	joined := *x
+	var counted []string // a purchase can be both in the profile's purchases and in its interests
+	for _, kept := range slices.Concat(k.readListed(o, r, profile), k.readEarlier(o, r, profile, first)) {
+		if kept.product == nil || !reference.IsSameStyle(kept.product, first) ||
+			kept.sku == x.SKU || slices.Contains(counted, kept.sku) {
+			continue
+		}
+		counted = append(counted, kept.sku)
+		joined.Bought += max(1, cmp.Or(findInterest(profile.Bought, kept.sku), noInterest).Bought)
+		if kept.bought >= x.Last {
+			joined.InCart = 0
+		}
+		if !o.isBoughtRegularly(r, profile, kept.sku) { // a regular purchase starts no cool-down
+			joined.LastBought = max(joined.LastBought, kept.bought)
+		}
+	}
+	return &joined
+}
+
+// findStyleInterest returns the customer's interest in the style of an SKU, or nil.
+func (o *Operator) findStyleInterest(r operators.Reader, profile *event.CustomerProfile, sku string) *event.Interest {
+	if !o.openCatalogue().HasStyles(r) {
+		return nil
+	}
+	p := o.Products.Get(r, sku)
+	if p == nil || p.Style == "" || p.Style == sku {
+		return nil
+	}
+	x := findInterest(profile.Interests, p.Style)
+	if x == nil || !o.isVariantOf(r, sku, x.SKU, x.Brand) {
+		return nil
+	}
+	return x
+}
+
+// addStyleViews returns a copy of the customer's interest in an SKU, with the views of its style. If there are no
+// such views it returns own, which may be nil.
+func (tx *txn) addStyleViews(sku string, own *event.Interest) *event.Interest {
+	style := tx.o.findStyleInterest(tx.r, tx.profile, sku)
+	if style == nil || style.Viewed == 0 {
+		return own
+	}
+	x := *cmp.Or(own, &event.Interest{SKU: sku})
+	x.Viewed += style.Viewed
+	return &x
+}
+
+// isVariantOf reports whether an SKU belongs to the style that an event has named by a code and a brand.
+func (o *Operator) isVariantOf(r operators.Reader, sku, code, brand string) bool {
+	if !o.openCatalogue().HasStyles(r) {
+		return false
+	}
+	p := o.Products.Get(r, sku)
+	if p == nil || p.Style != code {
+		return false
+	}
+	first, _ := o.openCatalogue().FindStyle(r, code, brand)
+	return first != nil && reference.IsSameStyle(p, first)
+}
+
+// isOfferedStyleIn reports whether an offer is about a style of which a purchase has a variant.
+func (o *Operator) isOfferedStyleIn(r operators.Reader, offer *event.ActionFacts, bought []string) bool {
+	isVariant := func(sku string) bool { return o.isVariantOf(r, sku, offer.SKU, offer.Style.Brand) }
+	return offer.Style != nil && slices.ContainsFunc(bought, isVariant)
+}
+
+// isAnyStyleIn reports whether a purchase has a variant of a style, of any brand, whose code is among some codes.
+func (o *Operator) isAnyStyleIn(r operators.Reader, codes, bought []string) bool {
+	return o.openCatalogue().HasStyles(r) && slices.ContainsFunc(bought, func(sku string) bool {
+		p := o.Products.Get(r, sku)
+		return p != nil && slices.Contains(codes, p.Style) && o.isVariantOf(r, sku, p.Style, p.Brand)
+	})
+}
+
+// findOfferedBrand returns the brand of the SKU or style that an offer is about, or "".
+func (o *Operator) findOfferedBrand(r operators.Reader, offer *event.ActionFacts) string {
+	if offer.Style != nil {
+		return offer.Style.Brand
+	}
+	return o.brandOf(r, offer.SKU, nil)
+}

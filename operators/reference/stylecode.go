@@ -1,0 +1,72 @@
+package reference
+
+import (
+	"strings"
+
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/vocabulary"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+)
+
+// A product page reports its style's code in place of an SKU until the customer chooses a size. Such a click often has
+// no brand, so the index of styles has a second row for each SKU, which is found by the code alone:
+//
+//	RowKey("style", code) | StylePrefix | SKU
+//
+// A product that was last sent below feature.StyleInterest has no such row, and is found only with its brand.
+
+// formatCodePrefix returns the row prefix of the SKUs of all styles with a code. No [StylePrefix] begins like it.
+func formatCodePrefix(code string) string { return operators.RowKey("style", code) }
+
+// HasStyles reports whether any product has a style, and whether style codes count as their variants yet.
+func (k Catalogue) HasStyles(r operators.Reader) bool {
+	if operators.LevelOf(r) < feature.StyleInterest {
+		return false
+	}
+	_, some := k.Styles.First(r, "")
+	return some != nil
+}
+
+// FindStyle returns the first variant of the style that an event names in place of an SKU, or nil if the code is no
+// style's. brand is the event's, and may be empty. isAmbiguous is true if several brands use the code, and the event
+// has none of these brands.
+//
+// A style may have a product record of its own, as a web shop's parent product does. That record has no variant, and
+// no other style.
+func (k Catalogue) FindStyle(r operators.Reader, code, brand string) (first *event.Product, isAmbiguous bool) {
+	if code == "" || !k.HasStyles(r) {
+		return nil, false
+	}
+	parent := k.Products.Get(r, code)
+	if parent != nil && (len(parent.Variant) > 0 || parent.Style != "" && parent.Style != code) {
+		return nil, false
+	}
+	some, isShared := k.findByCode(r, code)
+	if parent != nil && parent.Style == "" && some == nil {
+		return nil, false // the usual product without a style, which is spared the hash of a StylePrefix
+	}
+	if parent != nil {
+		brand = parent.Brand
+	}
+	if some != nil && !isShared && (brand == "" || some.Brand == "" || vocabulary.Equal(brand, some.Brand)) {
+		brand = some.Brand
+	}
+	for p := range k.WalkStyle(r, &event.Product{Brand: brand, Style: code}) {
+		if p.SKU != code {
+			return p, false
+		}
+	}
+	return nil, isShared && parent == nil
+}
+
+// findByCode returns a product whose style has a code, or nil. isShared is true if another brand uses the code too.
+func (k Catalogue) findByCode(r operators.Reader, code string) (some *event.Product, isShared bool) {
+	prefix := formatCodePrefix(code)
+	row, item := k.Styles.First(r, prefix)
+	if item == nil {
+		return nil, false
+	}
+	afterBrand := strings.TrimSuffix(row, item.SKU) + "\xff" // no SKU begins with this byte
+	return k.Products.Get(r, item.SKU), k.Styles.Seek(r, prefix, afterBrand) != nil
+}
