@@ -218,7 +218,7 @@ func (o *Operator) withdrawalReason(r operators.Reader, a *Alert, e *event.Offer
 		}
 	case OutcomeBought:
 		if marketing && (about == "" || o.isBoughtIn(r, about, e.SKUs) ||
-			o.isOfferedStyleIn(r, &a.Offer.Facts, e.SKUs)) {
+			openStyles(o).isOfferedStyleIn(r, &a.Offer.Facts, e.SKUs)) {
 			return OutcomeBought
 		}
 	case ReasonConsent:

@@ -139,7 +139,7 @@ func (o *Operator) readStock(c operators.Context, tx *txn) bool {
 		if !it.Known {
 			tx.stockRequest = tx.requestFor(it, int64(i), at, lat, lon)
 			if it.Style != nil {
-				found = o.readStyleStock(c, tx, it)
+				found = tx.readStyleStock(c, it)
 			} else {
 				found = operators.TryRead[event.StockFound](c, o.RequestStock, it.SKU, &tx.stockRequest)
 			}

@@ -188,7 +188,7 @@ func nearestStock(f *event.StockFound) *event.StockNear {
 // deliveryPromise returns the terms for ordering an item now.
 func (tx *txn) deliveryPromise(it *item) *event.Promise {
 	p := &event.Promise{By: tx.now + tx.actions.Delivery, ReturnDays: policy.Allocation(tx.r, tx.o.Policies).Allocation.ReturnDays}
-	if x := tx.o.findProduct(tx.r, it.SKU); x != nil {
+	if x := openStyles(tx.o).findProduct(tx.r, it.SKU); x != nil {
 		if x.ReturnDays > 0 {
 			p.ReturnDays = x.ReturnDays
 		}
@@ -239,7 +239,7 @@ func (tx *txn) composeMessage(x *candidate, f *event.ActionFacts) string {
 
 // nameProduct returns how a message names an SKU.
 func (o *Operator) nameProduct(r operators.Reader, sku string) string {
-	p := cmp.Or(o.findProduct(r, sku), noProduct)
+	p := cmp.Or(openStyles(o).findProduct(r, sku), noProduct)
 	return event.FormatProduct(sku, p.Name, p.Variant)
 }
 
@@ -261,7 +261,7 @@ func (tx *txn) noveltyLabel() string {
 
 // describeStock leaves out "here" for a customer who is not in a store.
 func (tx *txn) describeStock(sku string, isNew bool, here int64, near *event.StockNear) string {
-	p := cmp.Or(tx.o.findProduct(tx.r, sku), noProduct)
+	p := cmp.Or(openStyles(tx.o).findProduct(tx.r, sku), noProduct)
 	name, decimals := event.FormatProduct(sku, p.Name, p.Variant), p.Decimals
 	text := name + ": "
 	if isNew {

@@ -85,7 +85,7 @@ func (k *ranking) addItem(x Recommendation) (added bool) {
 	if k.sizes.isWrongSize(k.o, k.r, k.profile, x.SKU, k.now-k.rest) {
 		return false
 	}
-	isStyleSeen := k.o.findStyleInterest(k.r, k.profile, x.SKU) != nil
+	isStyleSeen := openStyles(k.o).findStyleInterest(k.r, k.profile, x.SKU) != nil
 	if isStyleSeen && k.onlyNew {
 		return false
 	}

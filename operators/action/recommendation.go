@@ -83,7 +83,7 @@ func (o *Operator) queryShortlist(r operators.Reader, q *ShortlistQuestion) (*Sh
 			x.Message = reasonWords[x.Reason] + o.nameProduct(r, x.Because)
 		}
 		x.Consent = !s.OptedOut && k.allowsMarketing(o.brandOf(r, x.SKU, k.findOwnItem(x.SKU)))
-		x.Decimals = cmp.Or(o.findProduct(r, x.SKU), noProduct).Decimals
+		x.Decimals = cmp.Or(openStyles(o).findProduct(r, x.SKU), noProduct).Decimals
 		s.Items = append(s.Items, x)
 	}
 	return s, nil

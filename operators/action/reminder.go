@@ -28,7 +28,7 @@ func (o *Operator) scheduleReminders(c operators.Context, tx *txn, items []event
 			e.Awaits = e.Trigger.SKU
 		}
 		if o.addReminder(c, e) && e.Awaits != "" {
-			o.subscribeToStock(c, e)
+			openWatcher(o).subscribeToStock(c, e)
 		}
 		scheduled = true
 	}
@@ -46,7 +46,7 @@ func (o *Operator) needsNoRestock(c operators.Context, sku, brand string) bool {
 	if o.reminders.Count(c) >= maxReminders || o.reminders.HasRow(c, func(r *event.Reminder) bool { return r.Awaits == sku }) {
 		return false
 	}
-	return o.isAnyInStock(c, sku, brand)
+	return openWatcher(o).isAnyInStock(c, sku, brand)
 }
 
 // reminderDue returns false for a warranty rule on a product without a warranty.
@@ -200,8 +200,9 @@ func (o *Operator) handleRestock(c operators.Context, e *event.StockReplenished)
 	if !e.Already {
 		profile = o.profiles.Stored(c, "")
 	}
-	for _, r := range o.takeReminders(c, func(r *event.Reminder) bool { return o.isAwaiting(c, r, e.SKU) }) {
-		o.unsubscribeFromStock(c, &r, e.SKU)
+	isAnswered := func(r *event.Reminder) bool { return openStyles(o).isAwaiting(c, r, e.SKU) }
+	for _, r := range o.takeReminders(c, isAnswered) {
+		openWatcher(o).unsubscribeFromStock(c, &r, e.SKU)
 		if profile != nil {
 			o.triggerReminder(c, &r, o.completeProfile(profile))
 		}
@@ -212,7 +213,7 @@ func (o *Operator) handleRestock(c operators.Context, e *event.StockReplenished)
 // stopAwaiting drops some of the reminders that wait for stock, and cancels their subscriptions.
 func (o *Operator) stopAwaiting(c operators.Context, some func(*event.Reminder) bool) {
 	for _, r := range o.takeReminders(c, func(r *event.Reminder) bool { return r.Awaits != "" && some(r) }) {
-		o.unsubscribeFromStock(c, &r, "")
+		openWatcher(o).unsubscribeFromStock(c, &r, "")
 	}
 }
 

@@ -12,6 +12,11 @@ import (
 // A profile keeps a click on a style under the style's code, and a purchase under the SKU that was bought. This file
 // joins the two when a decision reads them, so a click costs the same for a style of any size.
 
+// styleFinder relates style codes and SKUs.
+type styleFinder struct{ reference.Catalogue }
+
+func openStyles(o *Operator) styleFinder { return styleFinder{o.openCatalogue()} }
+
 // findReportedBrand returns the brand that the customer's events have given for an SKU or a style code, or "".
 func (tx *txn) findReportedBrand(code string) string {
 	if tx.trigger.SKU == code && tx.trigger.Brand != "" {
@@ -24,17 +29,17 @@ var noInterest = &event.Interest{}
 
 // findProduct returns the record of an SKU. For a style code without a record, it returns what the style's variants
 // usually share. It returns nil for any other code.
-func (o *Operator) findProduct(r operators.Reader, code string) *event.Product {
-	if p := o.Products.Get(r, code); p != nil {
+func (sf styleFinder) findProduct(r operators.Reader, code string) *event.Product {
+	if p := sf.Products.Get(r, code); p != nil {
 		return p
 	}
-	first, _ := o.openCatalogue().FindStyle(r, code, "")
+	first, _ := sf.FindStyle(r, code, "")
 	if first == nil {
 		return nil
 	}
 	shared := &event.Product{SKU: code, Brand: first.Brand, Category: first.Category, Decimals: first.Decimals,
 		ReturnDays: first.ReturnDays, WarrantyDays: first.WarrantyDays}
-	for p := range o.openCatalogue().WalkStyle(r, first) {
+	for p := range sf.WalkStyle(r, first) {
 		if p.SKU == first.SKU {
 			continue
 		}
@@ -88,16 +93,17 @@ func (k *keptSizes) addVariantPurchases(o *Operator, r operators.Reader, profile
 }
 
 // findStyleInterest returns the customer's interest in the style of an SKU, or nil.
-func (o *Operator) findStyleInterest(r operators.Reader, profile *event.CustomerProfile, sku string) *event.Interest {
-	if !o.openCatalogue().HasStyles(r) {
+func (sf styleFinder) findStyleInterest(r operators.Reader, profile *event.CustomerProfile,
+	sku string) *event.Interest {
+	if !sf.HasStyles(r) {
 		return nil
 	}
-	p := o.Products.Get(r, sku)
+	p := sf.Products.Get(r, sku)
 	if p == nil || p.Style == "" || p.Style == sku {
 		return nil
 	}
 	x := findInterest(profile.Interests, p.Style)
-	if x == nil || !o.isVariantOf(r, sku, x.SKU, x.Brand) {
+	if x == nil || !sf.isVariantOf(r, sku, x.SKU, x.Brand) {
 		return nil
 	}
 	return x
@@ -106,7 +112,7 @@ func (o *Operator) findStyleInterest(r operators.Reader, profile *event.Customer
 // addStyleViews returns a copy of the customer's interest in an SKU, with the views of its style. If there are no
 // such views it returns own, which may be nil.
 func (tx *txn) addStyleViews(sku string, own *event.Interest) *event.Interest {
-	style := tx.o.findStyleInterest(tx.r, tx.profile, sku)
+	style := openStyles(tx.o).findStyleInterest(tx.r, tx.profile, sku)
 	if style == nil || style.Viewed == 0 {
 		return own
 	}
@@ -116,29 +122,29 @@ func (tx *txn) addStyleViews(sku string, own *event.Interest) *event.Interest {
 }
 
 // isVariantOf reports whether an SKU belongs to the style that an event has named by a code and a brand.
-func (o *Operator) isVariantOf(r operators.Reader, sku, code, brand string) bool {
-	if !o.openCatalogue().HasStyles(r) {
+func (sf styleFinder) isVariantOf(r operators.Reader, sku, code, brand string) bool {
+	if !sf.HasStyles(r) {
 		return false
 	}
-	p := o.Products.Get(r, sku)
+	p := sf.Products.Get(r, sku)
 	if p == nil || p.Style != code {
 		return false
 	}
-	first, _ := o.openCatalogue().FindStyle(r, code, brand)
+	first, _ := sf.FindStyle(r, code, brand)
 	return first != nil && reference.IsSameStyle(p, first)
 }
 
 // isOfferedStyleIn reports whether an offer is about a style of which a purchase has a variant.
-func (o *Operator) isOfferedStyleIn(r operators.Reader, offer *event.ActionFacts, bought []string) bool {
-	isVariant := func(sku string) bool { return o.isVariantOf(r, sku, offer.SKU, offer.Style.Brand) }
+func (sf styleFinder) isOfferedStyleIn(r operators.Reader, offer *event.ActionFacts, bought []string) bool {
+	isVariant := func(sku string) bool { return sf.isVariantOf(r, sku, offer.SKU, offer.Style.Brand) }
 	return offer.Style != nil && slices.ContainsFunc(bought, isVariant)
 }
 
 // isAnyStyleIn reports whether a purchase has a variant of a style, of any brand, whose code is among some codes.
-func (o *Operator) isAnyStyleIn(r operators.Reader, codes, bought []string) bool {
-	return o.openCatalogue().HasStyles(r) && slices.ContainsFunc(bought, func(sku string) bool {
-		p := o.Products.Get(r, sku)
-		return p != nil && slices.Contains(codes, p.Style) && o.isVariantOf(r, sku, p.Style, p.Brand)
+func (sf styleFinder) isAnyStyleIn(r operators.Reader, codes, bought []string) bool {
+	return sf.HasStyles(r) && slices.ContainsFunc(bought, func(sku string) bool {
+		p := sf.Products.Get(r, sku)
+		return p != nil && slices.Contains(codes, p.Style) && sf.isVariantOf(r, sku, p.Style, p.Brand)
 	})
 }
 

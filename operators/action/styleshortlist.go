@@ -27,7 +27,7 @@ func (k *ranking) listStyles() (styles []StyleVariants) {
 		if first == nil {
 			continue
 		}
-		skus, _ := k.o.listVariants(k.r, x.SKU, first.Brand)
+		skus, _ := openStyles(k.o).listVariants(k.r, x.SKU, first.Brand)
 		left -= len(skus) - 1 // the style's own code is no variant
 		if left < 0 {
 			operators.CountForgotten(k.r, "shortlist_variants", 1)

@@ -26,9 +26,9 @@ const (
 
 // listVariants returns the SKUs of a style, and whether it has more than those. The first is the style's own code,
 // under which a retailer may also keep stock.
-func (o *Operator) listVariants(r operators.Reader, code, brand string) (skus []string, isPartial bool) {
+func (sf styleFinder) listVariants(r operators.Reader, code, brand string) (skus []string, isPartial bool) {
 	skus = []string{code}
-	for p := range o.openCatalogue().WalkStyle(r, &event.Product{Brand: brand, Style: code}) {
+	for p := range sf.WalkStyle(r, &event.Product{Brand: brand, Style: code}) {
 		if p.SKU == code {
 			continue
 		}
@@ -44,7 +44,7 @@ func (o *Operator) listVariants(r operators.Reader, code, brand string) (skus []
 // beginStyleSum returns the empty sum of a style's stock, and the SKUs that belong in it.
 func (tx *txn) beginStyleSum(it *item) (sum StockLookup, skus []string) {
 	style := &event.StyleStock{Brand: it.Style.Brand}
-	skus, style.IsPartial = tx.o.listVariants(tx.r, it.SKU, style.Brand)
+	skus, style.IsPartial = openStyles(tx.o).listVariants(tx.r, it.SKU, style.Brand)
 	if it.interest.Bought > 0 {
 		all := len(skus)
 		skus = slices.Concat(skus[:1], slices.DeleteFunc(skus[1:], tx.isWrongSize))
@@ -55,11 +55,11 @@ func (tx *txn) beginStyleSum(it *item) (sum StockLookup, skus []string) {
 
 // readStyleStock fills in and returns a style's stock, or returns nil if this group can't tell it at once.
 // tx.stockRequest must be the request for the style.
-func (o *Operator) readStyleStock(c operators.Context, tx *txn, it *item) *event.StockFound {
+func (tx *txn) readStyleStock(c operators.Context, it *item) *event.StockFound {
 	sum, skus := tx.beginStyleSum(it)
 	for _, sku := range skus {
 		tx.stockRequest.SKU = sku
-		found := operators.TryRead[event.StockFound](c, o.RequestStock, sku, &tx.stockRequest)
+		found := operators.TryRead[event.StockFound](c, tx.o.RequestStock, sku, &tx.stockRequest)
 		if found == nil {
 			return nil
 		}
