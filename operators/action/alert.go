@@ -175,11 +175,13 @@ func (o *Operator) endAliasOffers(c operators.Context, e *event.OffersEnded) err
 // visited: after splits and merges, aliases can form a cycle.
 func (o *Operator) endOffers(c operators.Context, e *event.OffersEnded) {
 	// This comes first, because a withdrawn offer takes no purchase as its response.
-	o.openFeedback().learnFromTrigger(c, e, func(sku string) bool { return o.isBoughtIn(c, sku, e.SKUs) })
+	o.openFeedback().learnFromTrigger(c, e, func(sku string) bool {
+		return o.isBoughtIn(c, sku, e.SKUs) || openStyles(o).isStyleIn(c, sku, e.SKUs)
+	})
 	o.withdrawAlerts(c, e)
 	o.dropOutdatedDeferrals(c, e)
 	if len(e.SKUs) > 0 {
-		o.stopAwaitingBought(c, e.SKUs)
+		o.stopAwaiting(c, func(r *event.Reminder) bool { return openStyles(o).isAwaitingAny(c, r, e.SKUs) })
 	}
 	passed := *e
 	passed.Names = append(slices.Clip(e.Names), c.Key())
@@ -227,7 +229,7 @@ func (o *Operator) withdrawalReason(r operators.Reader, a *Alert, e *event.Offer
 		case event.ConsentsAt(operators.LevelOf(r), e.Consents).OptedOut():
 			return ReasonOptedOut
 		case !event.ConsentsAt(operators.LevelOf(r), e.Consents).AllowsContact(&a.Offer.To,
-			o.findOfferedBrand(r, &a.Offer.Facts)):
+			openStyles(o).findOfferedBrand(r, &a.Offer.Facts)):
 			return ReasonConsent
 		}
 	}

@@ -139,7 +139,7 @@ func (o *Operator) readStock(c operators.Context, tx *txn) bool {
 		if !it.Known {
 			tx.stockRequest = tx.requestFor(it, int64(i), at, lat, lon)
 			if it.Style != nil {
-				found = tx.readStyleStock(c, it)
+				found = readStyleStock(c, tx, it)
 			} else {
 				found = operators.TryRead[event.StockFound](c, o.RequestStock, it.SKU, &tx.stockRequest)
 			}
@@ -176,7 +176,7 @@ func (o *Operator) requestStock(c operators.Context, tx *txn) bool {
 		w.Pending++
 		ask := tx.requestFor(it, int64(slot)<<itemBits|int64(i), at, lat, lon)
 		if it.Style != nil {
-			w.Items[i] = o.requestStyleStock(c, tx, it, ask)
+			w.Items[i] = requestStyleStock(c, tx, it, ask)
 			continue
 		}
 		o.RequestStock.Emit(c, it.SKU, &ask)
@@ -225,7 +225,7 @@ func (o *Operator) recordStock(c operators.Context, e *event.StockFound) error {
 	w.Items = slices.Clone(w.Items)
 	answered := &w.Items[i]
 	if answered.Style != nil {
-		o.recordVariantStock(c, answered, e)
+		recordVariantStock(o, c, answered, e)
 	} else {
 		answered.Known, answered.Found = e.Fault == "", *e
 	}

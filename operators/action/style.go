@@ -140,18 +140,18 @@ func (sf styleFinder) isOfferedStyleIn(r operators.Reader, offer *event.ActionFa
 	return offer.Style != nil && slices.ContainsFunc(bought, isVariant)
 }
 
-// isAnyStyleIn reports whether a purchase has a variant of a style, of any brand, whose code is among some codes.
-func (sf styleFinder) isAnyStyleIn(r operators.Reader, codes, bought []string) bool {
+// isStyleIn reports whether a purchase has a variant of a style with a code. The style may be of any brand.
+func (sf styleFinder) isStyleIn(r operators.Reader, code string, bought []string) bool {
 	return sf.HasStyles(r) && slices.ContainsFunc(bought, func(sku string) bool {
 		p := sf.Products.Get(r, sku)
-		return p != nil && slices.Contains(codes, p.Style) && sf.isVariantOf(r, sku, p.Style, p.Brand)
+		return p != nil && p.Style == code && sf.isVariantOf(r, sku, code, p.Brand)
 	})
 }
 
 // findOfferedBrand returns the brand of the SKU or style that an offer is about, or "".
-func (o *Operator) findOfferedBrand(r operators.Reader, offer *event.ActionFacts) string {
+func (sf styleFinder) findOfferedBrand(r operators.Reader, offer *event.ActionFacts) string {
 	if offer.Style != nil {
 		return offer.Style.Brand
 	}
-	return o.brandOf(r, offer.SKU, nil)
+	return cmp.Or(sf.Products.Get(r, offer.SKU), noProduct).Brand
 }

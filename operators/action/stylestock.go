@@ -55,7 +55,7 @@ func (tx *txn) beginStyleSum(it *item) (sum StockLookup, skus []string) {
 
 // readStyleStock fills in and returns a style's stock, or returns nil if this group can't tell it at once.
 // tx.stockRequest must be the request for the style.
-func (tx *txn) readStyleStock(c operators.Context, it *item) *event.StockFound {
+func readStyleStock(c operators.Context, tx *txn, it *item) *event.StockFound {
 	sum, skus := tx.beginStyleSum(it)
 	for _, sku := range skus {
 		tx.stockRequest.SKU = sku
@@ -70,17 +70,17 @@ func (tx *txn) readStyleStock(c operators.Context, it *item) *event.StockFound {
 }
 
 // requestStyleStock sends a style's request to each of its SKUs, and returns the sum that waits for their answers.
-func (o *Operator) requestStyleStock(c operators.Context, tx *txn, it *item, request event.StockRequested) StockLookup {
+func requestStyleStock(c operators.Context, tx *txn, it *item, request event.StockRequested) StockLookup {
 	sum, skus := tx.beginStyleSum(it)
 	for _, sku := range skus {
 		request.SKU = sku
-		o.RequestStock.Emit(c, sku, new(request))
+		tx.o.RequestStock.Emit(c, sku, new(request))
 	}
 	return sum
 }
 
 // recordVariantStock adds an answer to the sum of a waiting trigger.
-func (o *Operator) recordVariantStock(c operators.Context, sum *StockLookup, found *event.StockFound) {
+func recordVariantStock(o *Operator, c operators.Context, sum *StockLookup, found *event.StockFound) {
 	tx := operators.Scratch[txn](c)
 	tx.o, tx.r = o, c
 	tx.loadRules(o, c, c.Level())
@@ -174,7 +174,7 @@ func (tx *txn) describeVariants(code string) string {
 	if style.IsPartial {
 		notes = append(notes, "not all variants were checked")
 	}
-	if here := tx.listVariantsHere(&tx.items[i]); len(here) > 0 {
+	if here := openStyles(tx.o).listVariantsHere(tx.r, &tx.items[i]); len(here) > 0 {
 		notes = append(notes, "in this store: "+strings.Join(here, " / "))
 	}
 	if len(notes) == 0 {
@@ -184,13 +184,13 @@ func (tx *txn) describeVariants(code string) string {
 }
 
 // listVariantsHere returns the units of each listed variant at the customer's location, such as "4 of M, white".
-func (tx *txn) listVariantsHere(it *item) (parts []string) {
+func (sf styleFinder) listVariantsHere(r operators.Reader, it *item) (parts []string) {
 	unlisted := it.Found.Here
 	for _, v := range it.Style.Variants {
 		if v.Here == 0 {
 			continue
 		}
-		p := cmp.Or(tx.o.Products.Get(tx.r, v.SKU), noProduct)
+		p := cmp.Or(sf.Products.Get(r, v.SKU), noProduct)
 		name := cmp.Or(dropOverlong(event.FormatVariant(p.Variant)), v.SKU)
 		parts = append(parts, event.FormatUnits(v.Here, p.Decimals)+" of "+name)
 		unlisted -= v.Here

@@ -67,9 +67,7 @@ func (w stockWatcher) unsubscribeFromStock(c operators.Context, r *event.Reminde
 	}
 }
 
-// stopAwaitingBought drops the reminders that wait for SKUs that were bought, or for their styles.
-func (o *Operator) stopAwaitingBought(c operators.Context, bought []string) {
-	o.stopAwaiting(c, func(r *event.Reminder) bool {
-		return slices.ContainsFunc(bought, func(sku string) bool { return openStyles(o).isAwaiting(c, r, sku) })
-	})
+// isAwaitingAny reports whether a reminder waits for one of some SKUs, or for the style of one.
+func (sf styleFinder) isAwaitingAny(r operators.Reader, reminder *event.Reminder, skus []string) bool {
+	return slices.ContainsFunc(skus, func(sku string) bool { return sf.isAwaiting(r, reminder, sku) })
 }
