@@ -15,7 +15,7 @@ import (
 type Answer struct {
 	Question  Question   `json:"question" doc:"the report request, with the dimensions that were used"`
 	Columns   []Column   `json:"columns" doc:"the dimensions, then the figures. A report by sku ends with the columns name and variant, if any of its products has a name or variant"`
-	Rows      [][]any    `json:"rows" doc:"each row has one cell per column. Without sort, rows are ordered by their dimensions"`
+	Rows      [][]any    `json:"rows" doc:"each row has one cell per column. Without sort, rows are ordered by their dimensions, but those of offer-groups by rule and effect"`
 	Totals    [][]any    `json:"totals" doc:"the rows that by=total returns, in the same columns: a single row, or one row per value of the measure's always_by, such as each currency. The other dimensions are null"`
 	Compared  *Period    `json:"compared,omitempty" doc:"the earlier period of a comparison. Each figure is then followed by NAME_before, and a count or an amount also by NAME_change"`
 	Positions []Position `json:"positions" doc:"the log position of each group at which the report was computed"`

@@ -23,6 +23,8 @@ type measure struct {
 
 	// overlapping are the dimensions by which one thing counts in several rows, so that the total is not their sum.
 	overlapping []dimension
+	// omitsRows says that small rows are left out, so that the total is not the sum of the rows either.
+	omitsRows bool
 	// forBrands says that a token which is limited to brands may ask. The measure's rows of one brand, and its
 	// warnings and limits, must then be the same whatever the other brands have done.
 	forBrands bool
@@ -70,6 +72,11 @@ func newShare(name string, sum, divisor sumName, help string) figure {
 	return figure{Column: Column{Name: name, Type: TypeShare, Help: help}, sum: sum, divisor: divisor}
 }
 
+// newMeanShare returns a figure that divides a sum of decimals by a count.
+func newMeanShare(name string, sum, count sumName, help string) figure {
+	return figure{Column: Column{Name: name, Type: TypeShare, Help: help}, sum: sum, divisor: count, isMean: true}
+}
+
 func newScore(name string, sum, divisor sumName, help string) figure {
 	return figure{Column: Column{Name: name, Type: TypeScore, Help: help}, sum: sum, divisor: divisor}
 }
@@ -84,7 +91,8 @@ func newComputed(name, columnType, help string) figure {
 	return figure{Column: Column{Name: name, Type: columnType, Help: help}}
 }
 
-var measures = slices.Concat(tradeMeasures, customerMeasures, performanceMeasures, []*measure{lift, reviews})
+var measures = slices.Concat(tradeMeasures, customerMeasures, performanceMeasures,
+	[]*measure{lift, offers, offerGroups, reviews})
 
 // Measure describes a kind of report.
 type Measure struct {

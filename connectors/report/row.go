@@ -39,6 +39,12 @@ func (x *row) addNumber(sum sumName, n int64) {
 	*kept = kept.Add(state.Decimal(n).Widen())
 }
 
+// readNumber returns a count, or the millionths of a decimal, that fits into 64 bits.
+func (x *row) readNumber(sum sumName) int64 {
+	n, _ := x.findSum(sum).Narrow()
+	return int64(n)
+}
+
 // dropEmptyRows drops the provisional rows that have come to nothing.
 func (s *scan) dropEmptyRows() {
 	isCounted := func(sum state.WideDecimal) bool { return sum != state.WideDecimal{} }

@@ -54,6 +54,8 @@ type scan struct {
 
 	findMissingTier func(place string) string // if set, returns the city tier of a fact whose place has none
 
+	compareRows func(x, y *row) int // if set, orders the rows in place of their dimensions
+
 	computeRows func() [][]any // if set, returns the rows of a measure whose figures are more than sums and their quotients
 }
 

@@ -55,6 +55,12 @@ const (
 	sumRated4
 	sumRated5
 
+	// Offers.
+	sumResponses
+	sumPredicted
+	sumEffect
+	sumModelled // offers whose feature has an effect in the model
+
 	// Staff and locations.
 	sumResolved
 	sumTransferred

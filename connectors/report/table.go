@@ -28,7 +28,7 @@ func beginTable(q *query, plan *topology.Plan, view connectors.View) (t *table, 
 	}
 	needsOwnScan := slices.ContainsFunc(q.by, func(d dimension) bool {
 		isSummedOver := !slices.Contains(q.measure.always, d)
-		return isSummedOver && (t.rows.computeRows != nil || slices.Contains(q.measure.overlapping, d))
+		return isSummedOver && (t.rows.computeRows != nil || q.measure.omitsRows || slices.Contains(q.measure.overlapping, d))
 	})
 	if !needsOwnScan {
 		return t, nil
@@ -120,7 +120,11 @@ func (s *scan) listRows() [][]any {
 	if s.computeRows != nil {
 		rows = append(rows, s.computeRows()...)
 	}
-	for _, x := range slices.SortedFunc(maps.Values(s.rows), func(x, y *row) int { return s.compareValues(x.values, y.values) }) {
+	compareRows := s.compareRows
+	if compareRows == nil {
+		compareRows = func(x, y *row) int { return s.compareValues(x.values, y.values) }
+	}
+	for _, x := range slices.SortedFunc(maps.Values(s.rows), compareRows) {
 		cells := make([]any, 0, len(x.values)+len(s.measure.figures)+len(productColumns))
 		for _, value := range x.values {
 			cells = append(cells, value)

@@ -54,6 +54,8 @@ func TestMarketerRights(t *testing.T) {
 	for _, path := range strings.Fields("campaigns campaigns/spring policies/actions reports/campaigns reports/lift reports/segments reports/segment-sales") {
 		s.ask("GET "+path, "", "^20")
 	}
+	s.ask("GET reports/offers", "", "^20")
+	s.ask("GET reports/offer-groups", "", "^20")
 	for _, path := range strings.Fields("customers customers/loyalty/1 alerts orders dead-letters reports/trade reports/credits policies/credit policies/-?key=credit") {
 		s.ask("GET "+path, "", "^403")
 	}

@@ -8,6 +8,7 @@
 // All arithmetic is in integers.
 //
 // Start at [Learner]. sums.go counts, forget.go lets old offers fade, and fit.go solves the regression.
+// daily.go keeps the plain counts that reports show.
 package response
 
 //go:generate go run anabranch.dev/internal/visitgen .

@@ -2,15 +2,23 @@ package response
 
 import (
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
-// Learner keeps the sums of one rule, and broadcasts its model. Its key is a [Key].
+// Learner keeps the sums of one rule, and broadcasts its model. It also keeps the rule's daily totals for reports.
+// Its key is a [Key].
 type Learner struct {
 	Observed operators.In[Observation]    `name:"response.observed" call:"countObservation"`
 	Models   operators.Publication[Model] `name:"response_models" since:"feature.ResponseModels"` // row: [Key]
 
+	Policies operators.Broadcast[event.Policy] `name:"policies"`
+
 	sums operators.Table[Sums] `name:"sums" rows:"1"`
+
+	days   operators.Table[DaySum]  `name:"days" lifetime:"DaysKept*state.Day" opts:"piecemeal"`   // row: day and a hash
+	groups operators.Table[DaySum]  `name:"groups" lifetime:"DaysKept*state.Day" opts:"piecemeal"` // likewise
+	zones  operators.Table[DayZone] `name:"zones" lifetime:"DaysKept*state.Day" opts:"piecemeal"`  // row: days since 1970
 
 	publishTimer operators.Timer `name:"publish" call:"publishModel"`
 	idleTimer    operators.Timer `name:"idle" call:"deleteModel"`
@@ -56,6 +64,7 @@ func (o *Learner) countObservation(c operators.Context, e *Observation) error {
 		o.publishTimer.Set(c, "", c.LogTime()+PublishDelay)
 	}
 	o.sums.Put(c, "", s)
+	o.addToDays(c, e)
 	return nil
 }
 

@@ -5,6 +5,7 @@ package response
 import (
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
@@ -14,9 +15,45 @@ func (o *Learner) Declare(d *operators.Declaration) {
 	o.Observed = operators.On(d, "response.observed", o.countObservation)
 	o.Models = operators.Publishes[Model](d, "response_models")
 	o.Models.Since = feature.ResponseModels
+	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.sums = operators.Keeps[Sums](d, "sums", operators.MaxRows(1))
+	o.days = operators.Keeps[DaySum](d, "days", operators.Piecemeal(), operators.Lifetime(DaysKept*state.Day))
+	o.groups = operators.Keeps[DaySum](d, "groups", operators.Piecemeal(), operators.Lifetime(DaysKept*state.Day))
+	o.zones = operators.Keeps[DayZone](d, "zones", operators.Piecemeal(), operators.Lifetime(DaysKept*state.Day))
 	o.publishTimer = operators.OnTimer(d, "publish", operators.LogClock, o.publishModel)
 	o.idleTimer = operators.OnTimer(d, "idle", operators.LogClock, o.deleteModel)
+}
+
+func (x *DaySum) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Rule).String(x.Action).String(x.Day).Struct(e, &x.Feature).Int(x.Offers).Int(x.Responses).Int(int64(x.Predicted)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Rule).String(&x.Action).String(&x.Day)
+		state.VisitStruct(v, "feature", &x.Feature)
+		d.Fields(3).Int(&x.Offers).Int(&x.Responses).Int((*int64)(&x.Predicted))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(47+len(x.Rule)+len(x.Action)+len(x.Day)).AddStruct(true, &x.Feature)
+	} else {
+		v.String("rule", &x.Rule)
+		v.String("action", &x.Action)
+		v.String("day", &x.Day)
+		state.VisitStruct(v, "feature", &x.Feature)
+		v.Int("offers", &x.Offers)
+		v.Int("responses", &x.Responses)
+		v.Decimal("predicted", &x.Predicted)
+	}
+}
+
+func (x *DayZone) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Zone))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Zone)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Zone))
+	} else {
+		v.String("zone", &x.Zone)
+	}
 }
 
 func (x *Memory) Visit(v state.Visitor) {
