@@ -123,6 +123,10 @@ func describeFate(code string) string {
 		return "no suitable product"
 	case "nobody":
 		return "nobody to notify"
+	case "passed_over":
+		return "best, but another was explored"
+	case "not_worth_it":
+		return "priority too low"
 	}
 	return strings.ReplaceAll(code, "_", " ")
 }

@@ -36,9 +36,13 @@ func renderAlert(a *action.Alert, w *ui.Page) {
 	}
 	o := &a.Offer
 	w.Printf("%s for customer %s: %s\nnotified %s at %s, valid until %s\nbecause of %s (%s), "+
-		"rule %s of policy %s version %d\n\n",
+		"rule %s of policy %s version %d\n",
 		o.Action, o.Customer, o.Message, formatAddressee(o.To), formatLocalTime(a.Time), formatLocalTime(o.Valid),
 		joinNonEmpty(a.Trigger.Kind, " at ", a.Trigger.Location), strings.Join(o.Causes, ", "), o.Rule, o.Policy.Name, o.Policy.Version)
+	if o.Probability > 0 { // older offers have none
+		w.Printf("this rule was chosen with probability %s\n", o.Probability)
+	}
+	w.Println()
 	t := ui.NewTable("CANDIDATE", "RULE", "ABOUT", ">PRIORITY", ">= PROPENSITY", ">× CONTEXT", ">× VALUE", ">× LEVER", ">TAKEN", ">NOT", "FATE")
 	for i := range a.Candidates {
 		c := &a.Candidates[i]
