@@ -61,7 +61,13 @@ test("a marketer runs a campaign, and reads its revenue", async ({ page, rig }) 
   const { url } = await rig.startCluster(1);
   await signIn(page, url, "marketer");
   await expectTitle(page, "Campaigns");
-  await expect(findMenu(page).getByRole("link")).toHaveText(["Campaigns", "Segments", "Action rules", "Reports"]);
+  await expect(findMenu(page).getByRole("link")).toHaveText([
+    "Campaigns",
+    "Segments",
+    "Action rules",
+    "Offer results",
+    "Reports",
+  ]);
 
   await clickButton(page, "New campaign");
   await fillIn(page, { "Id, as in links and ads": "spring", Name: markup, Locations: "harbour, hill" });
@@ -115,6 +121,8 @@ test("a marketer runs a campaign, and reads its revenue", async ({ page, rig }) 
   // A brand's campaign is stored under the brand's prefix. The first answer is lost, and a slip is mended before the retry.
   await clickButton(page, "Sign out");
   await signIn(page, url, "brand");
+  await expectTitle(page, "Campaigns");
+  await expect(findMenu(page)).not.toContainText("Offer results");
   const summer = { "Id, as in links and ads": "summer", Name: "Sumer", Ends: "2090-04-01T08:00" };
   await clickButton(page, "New campaign");
   await fillIn(page, summer);
@@ -154,6 +162,10 @@ test("a marketer writes a segment and a rule, and reads the lift", async ({ page
   await expect(findRow(findCard(page, "All figures"), "4,800.00")).toContainText("buyers");
 
   const before = (await readPolicy(url, "actions")).actions;
+  expect(before.exploration).toEqual({ share: "0.08" });
+  await openSection(page, "Offer results");
+  await expect(page.getByRole("main")).toContainText("An offer appears here once it has expired.");
+  await checkView(page);
   await openSection(page, "Action rules");
   await clickButton(page, "New rule");
   await fillIn(page, { Name: "thanks", Action: "thank", Message: markup, Condition: "trigger.quantity > 1" });
@@ -186,7 +198,63 @@ test("a marketer writes a segment and a rule, and reads the lift", async ({ page
   await clickLink(page, "See lift");
   await expect(findRow(page, "Revenue in CNY")).toContainText(/120\.00.*120\.00.*0%/s);
   await openSection(page, "Reports");
-  await expect(page.getByRole("main").getByRole("heading", { level: 2 })).toHaveCount(4);
+  await expect(page.getByRole("main").getByRole("heading", { level: 2 })).toHaveCount(6);
+});
+
+test("offer results show each rule's responses, and for whom it works", async ({ page, rig }) => {
+  const url = await rig.startDev(["--clock=replay"]);
+  const findTime = (minutes: number) => new Date(Date.parse("2026-03-02T12:00Z") + minutes * 60e3).toISOString();
+  const passTime = (minutes: number) => ({ type: "product", sku: "mug", name: `${minutes}`, time: findTime(minutes) });
+  const weights = { propensity: "0.20", context: "1", lever: "1" };
+  const when = { on: ["code.scanned"], once: "trigger", valid_us: 3600e6 };
+  const rules = [{ rule: "poster", action: "coupon", purpose: "marketing", to: "customer", ...when, ...weights }];
+  const declared = [{ trait: "life_stage", values: ["parent", "student", "retired"] }];
+  // 30 of 40 parents buy, and 4 of 40 students. Two retired customers are too few to be shown.
+  const shoppers = Array.from({ length: 82 }, (_, n) => ({
+    ids: [{ type: "email", value: `shopper-${n}@example.org` }],
+    traits: [{ trait: "life_stage", value: declared[0]?.values[Math.floor(n / 40)] }],
+    buys: n < 30 || (n >= 40 && n < 44),
+  }));
+  const sale = { type: "sale.completed", location: "harbour", lines: [{ line: 1, sku: "mug", quantity: 1 }] };
+  rig.replayEvents(url, [
+    { type: "policy.published", name: "traits", traits: { enabled: true, declared }, time: findTime(0) },
+    { type: "policy.published", name: "actions", actions: { rules }, time: findTime(0) },
+    passTime(1),
+    ...shoppers.map(({ ids }) => ({ ...allowMarketing(ids), time: findTime(2) })),
+    ...shoppers.map(({ ids, traits }) => ({ type: "traits.changed", identifiers: ids, traits, time: findTime(3) })),
+    ...shoppers.map(({ ids }) => ({ type: "code.scanned", code: "poster", customer: ids, time: findTime(10) })),
+    ...shoppers
+      .filter(({ buys }) => buys)
+      .map(({ ids }, n) => ({ ...sale, receipt: `R-${n}`, customer: ids, time: findTime(30) })),
+    ...[90, 95, 100].map(passTime),
+  ]);
+  const readEffect = async () => (await callApi(`${url}/v1/reports/offer-groups`)).rows?.[0]?.at(-1);
+  await expect.poll(readEffect).toBeTruthy();
+
+  await page.goto(url);
+  await openSection(page, "Offer results");
+  await expect(findRow(page, "poster")).toContainText(/82\s*34\s*20%\s*41\.5%/);
+  await checkView(page);
+  await clickLink(page, "poster");
+  const card = findCard(page, "For whom it works");
+  await expect(card.locator("tbody tr").first()).toContainText(/parent.*life_stage\s*40\s*30\s*20%\s*75%\s*\+\d/s);
+  await expect(card.locator("tbody tr").last()).toContainText(/student.*10%\s*-\d/s);
+  await expect(card).toContainText("Groups with fewer than 30 offers are hidden.");
+  await expect(card).not.toContainText("retired");
+  await checkView(page);
+  await page.getByLabel("From", { exact: true }).fill("2026-03-03");
+  await expect(page.getByRole("main")).toContainText("No offers to show.");
+
+  const [alert] = (await callApi(`${url}/v1/alerts?limit=1`)).items;
+  await page.goto(`${url}/#/alerts/${alert.id}`);
+  await expect(page.getByRole("main")).toContainText(/Chosen with probability\s*100%/);
+
+  await page.getByLabel("Language").selectOption("zh-CN");
+  await clickLink(page, "推荐效果");
+  await clickLink(page, "poster");
+  await expect(findCard(page, "对哪些人群有效")).toContainText("已隐藏");
+  await expect(page.getByRole("main")).toContainText("推荐到期后才会计入");
+  await checkView(page);
 });
 
 test("a marketer overwrites no colleague, and saves nothing twice", async ({ page, rig }) => {

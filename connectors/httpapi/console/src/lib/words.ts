@@ -72,6 +72,7 @@ const names = new Map(
     told: "Already offered",
     unfit: "No suitable item",
     weaker: "Lower priority",
+    passed_over: "Best, but another was explored",
     nobody: "No recipient",
     not_worth_it: "Priority too low",
     held: "On hold",

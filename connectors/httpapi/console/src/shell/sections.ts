@@ -14,6 +14,7 @@ import ScaleIcon from "@lucide/svelte/icons/scale";
 import ServerIcon from "@lucide/svelte/icons/server";
 import ShoppingBagIcon from "@lucide/svelte/icons/shopping-bag";
 import StoreIcon from "@lucide/svelte/icons/store";
+import TargetIcon from "@lucide/svelte/icons/target";
 import TicketIcon from "@lucide/svelte/icons/ticket";
 import UsersIcon from "@lucide/svelte/icons/users";
 import type { Component } from "svelte";
@@ -31,6 +32,8 @@ import CustomersPage from "../pages/customers/CustomersPage.svelte";
 import LetterPage from "../pages/letters/LetterPage.svelte";
 import LettersPage from "../pages/letters/LettersPage.svelte";
 import LivePage from "../pages/live/LivePage.svelte";
+import { mayReadOffers } from "../pages/marketing/offers.svelte";
+import OffersPage from "../pages/marketing/OffersPage.svelte";
 import RulesPage from "../pages/marketing/RulesPage.svelte";
 import SegmentsPage from "../pages/marketing/SegmentsPage.svelte";
 import DecisionPage from "../pages/orders/DecisionPage.svelte";
@@ -209,6 +212,16 @@ const sections: Section[] = [
     Overview: RulesPage,
   },
   {
+    name: "offers",
+    title: t("Offer results"),
+    needs: "/v1/reports/{measure}",
+    isUseful: mayReadOffers,
+    group: t("Work"),
+    Symbol: TargetIcon,
+    Overview: OffersPage,
+    Detail: OffersPage,
+  },
+  {
     name: "cluster",
     title: t("Cluster"),
     needs: "/v1/cluster",
@@ -253,7 +266,7 @@ const ofEveryTopology = ["cluster", "dead-letters"];
 /** The menu of each job role, which begins with the page on which its token lands. */
 const jobMenus: Record<string, string[]> = {
   guide: ["store", "orders", "stock"],
-  marketer: ["campaigns", "segments", "rules", "reports"],
+  marketer: ["campaigns", "segments", "rules", "offers", "reports"],
   agent: ["inbox"],
   supervisor: ["service", "inbox"],
 };

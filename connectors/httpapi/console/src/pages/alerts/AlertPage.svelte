@@ -1,6 +1,6 @@
 <script lang="ts">
   import { get } from "$lib/api";
-  import { formatRounded } from "$lib/format";
+  import { formatRounded, formatShare } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { t, translateSentence } from "$lib/translate";
   import { nameCode } from "$lib/words";
@@ -62,6 +62,9 @@
           {#if summary?.sku}<Fact label={t("Item")}><Ref kind="item" id={summary.sku} /></Fact>{/if}
           {#if summary?.customer}<Fact label={t("Customer")}><Ref kind="customer" id={summary.customer} /></Fact>{/if}
           {#if summary?.staff}<Fact label={t("Employee")}><Ref kind="staff" id={summary.staff} /></Fact>{/if}
+          {#if alert.offer?.probability}<Fact label={t("Chosen with probability")}>
+              {formatShare(alert.offer.probability)}
+            </Fact>{/if}
           {#if alert.withdrawal_reason}<Fact label={t("Withdrawn because")}>
               {describeWithdrawal(alert.withdrawal_reason)}
             </Fact>{/if}
