@@ -71,13 +71,18 @@ var offerGroups = &measure{
 	begin:     readOfferGroups,
 }
 
-// addOffers adds a day's sum to its row, and returns that row. It returns nil if the sum is filtered out.
-func (s *scan) addOffers(d *response.DaySum) *row {
-	f := fact{byRule: d.Rule, byAction: d.Action, byDay: d.Day, byFeature: d.Feature.Name, byFeatureValue: d.Feature.Value}
+func describeOffers(d *response.DaySum) *fact {
+	f := &fact{byRule: d.Rule, byAction: d.Action, byDay: d.Day,
+		byFeature: d.Feature.Name, byFeatureValue: d.Feature.Value}
 	if d.Feature.IsTrait {
 		f[byFeature] = traitPrefix + d.Feature.Name
 	}
-	x := s.ensureRow(&f)
+	return f
+}
+
+// addOffers adds a day's sum to its row, and returns that row. It returns nil if the sum is filtered out.
+func (s *scan) addOffers(d *response.DaySum) *row {
+	x := s.ensureRow(describeOffers(d))
 	if x != nil {
 		x.add(sumEvents.plus(d.Offers), sumResponses.plus(d.Responses), sumPredicted.plus(int64(d.Predicted)))
 	}
@@ -98,11 +103,15 @@ func readOfferGroups(s *scan, r operators.Reader) (readKey, error) {
 	return func(r operators.Reader) error {
 		model := models.Get(r, r.Key())
 		groups.Scan(r, "", func(_ string, d *response.DaySum) bool {
+			if d.Feature.Value == statistics.Other { // it may hold offers with the value that the question asks for
+				f := describeOffers(d)
+				s.deriveDimensions(f)
+				hasOverflowed = hasOverflowed || s.admits(f, []dimension{byFeatureValue})
+			}
 			x := s.addOffers(d)
 			if x == nil {
 				return true
 			}
-			hasOverflowed = hasOverflowed || d.Feature.Value == statistics.Other
 			if effect := findEffect(model, d.Feature); effect != nil {
 				x.add(sumEffect.plus(int64(effect.Change)*d.Offers), sumModelled.plus(d.Offers))
 			}

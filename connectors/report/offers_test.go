@@ -293,6 +293,10 @@ func TestInventedCategoriesAreSummedAsOther(t *testing.T) {
 	if len(other.Rows) != 1 || !strings.Contains(fmt.Sprint(other.Warnings), "Further categories") {
 		t.Errorf("rows = %v, warnings = %q; want the row (other) and its warning", other.Rows, other.Warnings)
 	}
+	lost := m.askOffers(Question{Measure: "offer-groups", Filters: map[string]string{"feature_value": "new"}})
+	if !strings.Contains(fmt.Sprint(lost.Warnings), "Further categories") {
+		t.Errorf("warnings for a category that is summed as (other) = %q; want one of the limit", lost.Warnings)
+	}
 	tiers := m.askOffers(Question{Measure: "offer-groups", Filters: map[string]string{"feature": "tier"}})
 	if len(tiers.Rows) != 1 || tiers.Rows[0][3] != "gold" {
 		t.Errorf("tiers = %v; want gold, since only categories and channels are limited", tiers.Rows)

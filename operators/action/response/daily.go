@@ -20,7 +20,7 @@ const (
 	DaysKept = 400
 	// Limit (reports): Combinations of day and feature value in one action rule's totals.
 	// Beyond (forgets offer_details): Further categories and channels are summed as `(other)`.
-	MaxGroupSums = 50_000 // anybody can make up a category or a channel
+	MaxGroupSums = 100_000 // anybody can make up a category or a channel
 )
 
 // DaySum counts a rule's offers of one day: either all of them, or those that had one feature.
