@@ -195,6 +195,9 @@ func (q *query) listCells(p *pair) []any {
 
 // listEmptyFigures returns those of a row for which nothing was counted. Its base, such as all buyers, may still be above 0.
 func (s *scan) listEmptyFigures(by []dimension, dimensions []any) []any {
+	if s.measure.omitsRows { // the row may be hidden, so 0 could be wrong
+		return make([]any, len(s.measure.figures))
+	}
 	if s.emptyFigures != nil && len(s.bases) == 0 { // then they are the same for all rows
 		return s.emptyFigures
 	}

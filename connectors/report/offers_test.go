@@ -17,7 +17,7 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
-	"anabranch.dev/topology/retail/customers"
+	customerfeature "anabranch.dev/topology/retail/customers"
 )
 
 // offerShop offers a coupon to each customer who scans a code. The offer is valid for an hour.
@@ -236,6 +236,10 @@ func TestSmallGroupsAreHidden(t *testing.T) {
 	if a = m.askOffers(q); len(a.Rows)+len(a.Totals) != 0 {
 		t.Errorf("in a comparison, rows = %v, totals = %v; want none", a.Rows, a.Totals)
 	}
+	q.From, q.To = "2024-10-06", "2024-10-07"
+	if a = m.askOffers(q); len(a.Rows) != 1 || a.Rows[0][4] != nil || a.Rows[0][5] != int64(minGroupOffers) {
+		t.Errorf("rows = %v; want the parents with unknown offers now, and all their offers before", a.Rows)
+	}
 }
 
 func TestOfferGroupsOutliveTheirModel(t *testing.T) {
@@ -265,8 +269,8 @@ func TestOfferReportsWarnBelowTheirLevelAndRefuseBrands(t *testing.T) {
 }
 
 func TestInventedCategoriesAreSummedAsOther(t *testing.T) {
-	stages := []string{"reference", "policy", "response"}
-	plan := storytest.CutPlan(t, &customers.Feature{}, stages, func(b *topology.Builder) {
+	plan := storytest.CutPlan(t, &customerfeature.Feature{}, []string{"reference", "policy", "inventory", "action",
+		"alert", "propensity", "bestseller", "response"}, func(b *topology.Builder) {
 		topology.FeedPort(b, "offers", "response<response.observed", func(*response.Observation) string { return "rule" })
 	})
 	rig, err := operatortest.NewRigAt(feature.Newest, 1, plan, 20_000*state.Day)
