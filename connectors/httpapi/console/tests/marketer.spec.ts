@@ -208,6 +208,7 @@ test("offer results show each rule's responses, and for whom it works", async ({
   const weights = { propensity: "0.20", context: "1", lever: "1" };
   const when = { on: ["code.scanned"], once: "trigger", valid_us: 3600e6 };
   const rules = [{ rule: "poster", action: "coupon", purpose: "marketing", to: "customer", ...when, ...weights }];
+  const actions = { ...(await readPolicy(url, "actions")).actions, rules, caps: [] };
   const declared = [{ trait: "life_stage", values: ["parent", "student", "retired"] }];
   // 30 of 40 parents buy, and 4 of 40 students. Two retired customers are too few to be shown.
   const shoppers = Array.from({ length: 82 }, (_, n) => ({
@@ -215,11 +216,11 @@ test("offer results show each rule's responses, and for whom it works", async ({
     traits: [{ trait: "life_stage", value: declared[0]?.values[Math.floor(n / 40)] }],
     buys: n < 30 || (n >= 40 && n < 44),
   }));
-  const sale = { type: "sale.completed", location: "harbour", lines: [{ line: 1, sku: "mug", quantity: 1 }] };
+  const lines = [{ line: 1, sku: "mug", quantity: 1, unit_price: "120" }];
+  const sale = { type: "sale.completed", location: "harbour", channel: "own_store", currency: "CNY", lines };
+  await callApi(`${url}/v1/policies`, { name: "traits", traits: { enabled: true, declared } });
+  await callApi(`${url}/v1/policies`, { name: "actions", actions });
   rig.replayEvents(url, [
-    { type: "policy.published", name: "traits", traits: { enabled: true, declared }, time: findTime(0) },
-    { type: "policy.published", name: "actions", actions: { rules }, time: findTime(0) },
-    passTime(1),
     ...shoppers.map(({ ids }) => ({ ...allowMarketing(ids), time: findTime(2) })),
     ...shoppers.map(({ ids, traits }) => ({ type: "traits.changed", identifiers: ids, traits, time: findTime(3) })),
     ...shoppers.map(({ ids }) => ({ type: "code.scanned", code: "poster", customer: ids, time: findTime(10) })),
@@ -245,7 +246,7 @@ test("offer results show each rule's responses, and for whom it works", async ({
   await page.getByLabel("From", { exact: true }).fill("2026-03-03");
   await expect(page.getByRole("main")).toContainText("No offers to show.");
 
-  const [alert] = (await callApi(`${url}/v1/alerts?limit=1`)).items;
+  const [alert] = (await callApi(`${url}/v1/alerts?kind=coupon&limit=1`)).items;
   await page.goto(`${url}/#/alerts/${alert.id}`);
   await expect(page.getByRole("main")).toContainText(/Chosen with probability\s*100%/);
 
