@@ -127,10 +127,12 @@ var Dimensions = [dimensionCount]Column{
 	byMetric:      {"metric", TypeText, "The metric by which the arms of a hold-out are compared", []string{metricBuyers, metricPurchases, metricRevenue}},
 	byArm:         {"arm", TypeText, "Whether a customer is treated or held out, or was merged during the hold-out", armNames[:]},
 
-	byRule:         {"rule", TypeText, "A rule of the actions policy", nil},
-	byAction:       {"action", TypeText, "The action that a rule has offered", nil},
-	byFeature:      {"feature", TypeText, "What a response model learns from: tier, phase, channel, trigger, category or trait:NAME", nil},
-	byFeatureValue: {"feature_value", TypeText, "The value that a feature had when the offer was made, such as gold", nil},
+	byRule:   {"rule", TypeText, "A rule of the actions policy", nil},
+	byAction: {"action", TypeText, "The action that a rule has offered", nil},
+	byFeature: {"feature", TypeText,
+		"What a response model learns from: tier, phase, channel, trigger, category or trait:NAME", nil},
+	byFeatureValue: {"feature_value", TypeText,
+		"The value that a feature had when the offer was made, such as gold", nil},
 }
 
 // fact gives each dimension its value. The tier, the format and the month follow from the place and the day.

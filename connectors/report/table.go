@@ -28,7 +28,8 @@ func beginTable(q *query, plan *topology.Plan, view connectors.View) (t *table, 
 	}
 	needsOwnScan := slices.ContainsFunc(q.by, func(d dimension) bool {
 		isSummedOver := !slices.Contains(q.measure.always, d)
-		return isSummedOver && (t.rows.computeRows != nil || q.measure.omitsRows || slices.Contains(q.measure.overlapping, d))
+		isNoSum := t.rows.computeRows != nil || q.measure.omitsRows || slices.Contains(q.measure.overlapping, d)
+		return isSummedOver && isNoSum
 	})
 	if !needsOwnScan {
 		return t, nil
