@@ -34,7 +34,7 @@ var offerFigures = []figure{
 var offerLimits = []string{
 	"An offer appears only once it has expired. It counts on the day when it was made, in the timezone of the " +
 		"actions policy. A late outcome corrects that day.",
-	"Offers that were withdrawn or not delivered count only if they had a response. " +
+	"Offers that were reassigned or not delivered count only if they had a response. " +
 		"Offers to customers who object to profiling do not count.",
 }
 

@@ -13,16 +13,20 @@ type featureList struct {
 	list       []response.Feature
 	shared     int  // how many of list all candidates have
 	mayProfile bool // if not, there are no features
+
+	hasOverlong bool // a value was left out
 }
 
 // maxFeatureBytes keeps a model's row small.
 //
 // Limit (customers): Length of a tier, channel or category that a response model can learn from.
-// Beyond: The value is not used as a feature.
+// Beyond (forgets response_features): The value is not used as a feature.
 const maxFeatureBytes = 200
 
 func (l *featureList) addFeature(name, value string, isTrait bool) {
-	if value != "" && len(value) <= maxFeatureBytes {
+	if len(value) > maxFeatureBytes {
+		l.hasOverlong = true
+	} else if value != "" {
 		l.list = append(l.list, response.Feature{Name: name, Value: value, IsTrait: isTrait})
 	}
 }
@@ -30,7 +34,7 @@ func (l *featureList) addFeature(name, value string, isTrait bool) {
 // collectFeatures lists the features of the customer and the trigger.
 func (tx *txn) collectFeatures() {
 	l, p := &tx.features, tx.profile
-	l.list = l.list[:0]
+	*l = featureList{list: l.list[:0]}
 	// The profile of a former id may lack an objection.
 	l.mayProfile = isProfileOf(p, tx.r.Key()) && !tx.currentConsents().OptedOut()
 	if l.mayProfile {

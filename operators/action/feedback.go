@@ -69,6 +69,9 @@ func (l feedbackLog) awaitFeedback(c operators.Context, tx *txn, x *candidate, i
 			f.SKUs = append(f.SKUs, e.Facts.Others[i].SKU)
 		}
 	}
+	if tx.features.hasOverlong {
+		operators.CountForgotten(c, "response_features", 1)
+	}
 	l.rows.Put(c, id, f)
 	// An offer can be valid for as long as its row is kept.
 	l.expiryTimer.Set(c, id, min(e.Valid, c.LogTime()+AlertsKept-state.Hour))

@@ -108,5 +108,6 @@ func (o *Operator) isOutdated(r operators.Reader, rule *event.ActionRule, trigge
 	case rule == nil || rule.Purpose != event.PurposeMarketing || e.Bought <= trigger.Time:
 		return false
 	}
-	return rule.About == "" || rule.About == event.AboutTrigger && o.isBoughtIn(r, trigger.SKU, e.SKUs)
+	isBought := o.isBoughtIn(r, trigger.SKU, e.SKUs) || openStyles(o).isStyleIn(r, trigger.SKU, e.SKUs)
+	return rule.About == "" || rule.About == event.AboutTrigger && isBought
 }

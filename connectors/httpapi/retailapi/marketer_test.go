@@ -73,7 +73,8 @@ func TestMarketerRights(t *testing.T) {
 func TestMarketerChangesOnlyMarketing(t *testing.T) {
 	s := openMarketedShop(t, 1, 4)
 	write := func(id string, version int, change func(*event.ActionPolicy)) string {
-		p := policy.Default(policy.NameActions).Actions
+		p := policy.NewClusterDefault(policy.NameActions).Actions
+		p.Exploration = nil // an omitted setting is kept, so that is no change
 		change(p)
 		section, err := wire.MarshalJSON(p)
 		s.Check(err)
@@ -83,6 +84,7 @@ func TestMarketerChangesOnlyMarketing(t *testing.T) {
 	loosenCap := func(p *event.ActionPolicy) { p.Caps[1].Most++ }
 	for id, change := range map[string]func(*event.ActionPolicy){
 		"cap":          loosenCap,
+		"exploration":  func(p *event.ActionPolicy) { p.Exploration = &event.Exploration{} },
 		"quiet":        func(p *event.ActionPolicy) { p.QuietFrom = "23:00" },
 		"zone":         func(p *event.ActionPolicy) { p.Timezone = "Asia/Tokyo" },
 		"service-rule": func(p *event.ActionPolicy) { p.Rules[service].Say = "buy now" },
