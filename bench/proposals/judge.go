@@ -82,12 +82,12 @@ func judgeMonth(demand []replay.Demand, start time.Time, contenders ...contender
 }
 
 // judgeMonths prints each month, and then all costs beside those of the reorder point.
-func judgeMonths(demand []replay.Demand, months []time.Time) error {
+func judgeMonths(demand []replay.Demand, months []time.Time, r rise) error {
 	contenders := []contender{reorderPoint, nothing, fittedProposals, builtInProposals}
 	table := "| month | reorder point, £ | nothing | proposals, fitted | proposals, built-in policy |\n|---|---|---|---|---|\n"
 	sums := make([]float64, len(contenders))
 	for _, start := range months {
-		costs, err := judgeMonth(demand, start, contenders...)
+		costs, err := judgeMonth(r.reshapeDemand(demand, start), start, contenders...)
 		if err != nil {
 			return err
 		}

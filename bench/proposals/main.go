@@ -1,8 +1,9 @@
 // Command proposals compares stock proposals with doing nothing and with a fixed reorder point, on
 // the UCI Online Retail data set. Both rules are fitted on the two months before the one that they
 // are tested on, which by default is each from April on. The assumptions are in month.go.
+// With --rise, the number of orders is made to rise by half within six weeks; see rise.go.
 //
-//	go run ./bench/proposals [--month 2011-10] DIR
+//	go run ./bench/proposals [--month 2011-10] [--rise thin|repeat] [--seed N] DIR
 package main
 
 import (
@@ -73,18 +74,22 @@ func main() {
 		months = append(months, start)
 		return err
 	})
+	var r rise
+	flag.Func("rise", "make the orders rise by half: thin drops earlier orders, repeat copies later ones", r.setMethod)
+	flag.Uint64Var(&r.seed, "seed", 1, "chooses the orders that --rise drops or copies")
 	flag.Parse()
 	if flag.NArg() != 1 {
-		fmt.Fprintln(os.Stderr, "usage: proposals [--month YYYY-MM] DIR, the folder of online_retail.csv")
+		fmt.Fprintln(os.Stderr, "usage: proposals [--month YYYY-MM] [--rise thin|repeat] [--seed N] DIR, "+
+			"the folder of online_retail.csv")
 		os.Exit(2)
 	}
-	if err := compareRules(flag.Arg(0), months); err != nil {
+	if err := compareRules(flag.Arg(0), months, r); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 }
 
-func compareRules(dir string, months []time.Time) error {
+func compareRules(dir string, months []time.Time, r rise) error {
 	demand, err := replay.ReadUCIDemand(dir)
 	if err != nil {
 		return err
@@ -95,7 +100,7 @@ func compareRules(dir string, months []time.Time) error {
 	if len(months) == 0 {
 		return fmt.Errorf("%s lacks April 2011: name a month with --month", dir)
 	}
-	return judgeMonths(demand, months)
+	return judgeMonths(demand, months, r)
 }
 
 // rankSKUs returns each SKU's rank by order lines, from 0, and its mean price.

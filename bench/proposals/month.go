@@ -60,7 +60,7 @@ type shelf struct {
 type month struct {
 	outcome
 	rule      rule
-	rig       *operatortest.Rig
+	rig       *operatortest.Rig // nil if the rule follows no proposals
 	prices    map[string]float64
 	shelves   []*shelf
 	byKey     map[shelfKey]*shelf
@@ -73,16 +73,13 @@ type month struct {
 // simulateMonth runs a rule through the month that begins at start. Goods are ordered, sent and
 // received at midnight. Demand that its place cannot meet is lost, and no rule learns of it.
 func simulateMonth(demand []replay.Demand, prices map[string]float64, start time.Time, r rule) (outcome, error) {
-	plan, err := outline.BuildPart(&proposals.Feature{})
-	if err != nil {
-		return outcome{}, err
-	}
 	m := &month{rule: r, prices: prices, byKey: map[shelfKey]*shelf{}, arrivals: map[int][]*event.StockReceived{}}
 	from := start.AddDate(0, 0, -historyDays)
-	if m.rig, err = operatortest.NewRig(plan, state.TimeOf(from)); err != nil {
-		return outcome{}, err
+	if r.proposals != nil {
+		if err := m.startRig(from); err != nil {
+			return outcome{}, err
+		}
 	}
-	m.rig.Emitted = m.collectRecord
 	m.openShelves(selectPeriod(demand, from, start), start)
 	for day, at := 0, start; at.Month() == start.Month(); day, at = day+1, at.AddDate(0, 0, 1) {
 		m.advanceClock(at)
@@ -96,6 +93,19 @@ func simulateMonth(demand []replay.Demand, prices map[string]float64, start time
 	}
 	m.cost += m.lostRevenue * marginShare
 	return m.outcome, m.err
+}
+
+func (m *month) startRig(at time.Time) error {
+	plan, err := outline.BuildPart(&proposals.Feature{})
+	if err != nil {
+		return err
+	}
+	m.rig, err = operatortest.NewRig(plan, state.TimeOf(at))
+	if err != nil {
+		return err
+	}
+	m.rig.Emitted = m.collectRecord
+	return nil
 }
 
 func selectPeriod(demand []replay.Demand, from, until time.Time) []replay.Demand {
@@ -220,11 +230,17 @@ func (m *month) numberDocument() string {
 }
 
 func (m *month) sendEvent(eventType string, e state.Visitable) {
+	if m.rig == nil {
+		return
+	}
 	_, err := m.rig.Tell(eventType, e, operatortest.Envelope{})
 	m.err = cmp.Or(m.err, err)
 }
 
 func (m *month) advanceClock(to time.Time) {
+	if m.rig == nil {
+		return
+	}
 	_, err := m.rig.Step(max(0, state.TimeOf(to)-m.rig.Now()))
 	m.err = cmp.Or(m.err, err)
 }
