@@ -52,7 +52,7 @@ func TestForecastsHoldWhenDemandRises(t *testing.T) {
 					t.Fatal(err)
 				}
 				if costs[1] > costs[0] {
-					t.Errorf("built-in proposals cost £%.0f; want at most the reorder point's £%.0f", costs[1], costs[0])
+					t.Errorf("proposals cost £%.0f; want at most the reorder point's £%.0f", costs[1], costs[0])
 				}
 			})
 		}

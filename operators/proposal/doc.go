@@ -9,6 +9,7 @@
 // proposal in evidence.go and uptake.go. [Categories] learns its prior, and [Shop] the trend that it follows (trend.go).
 // [Catchment] assigns demand to stores, and [Campaigns] broadcasts the campaigns that have not ended.
 // An SKU with many places is reviewed in steps (steps.go).
+// The choices that depend on the feature level are in method.go.
 package proposal
 
 //go:generate go run anabranch.dev/internal/visitgen .

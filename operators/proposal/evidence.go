@@ -29,6 +29,18 @@ func (tx *txn) poolPaces() {
 	}
 }
 
+// noteDemandSize keeps the mean size of the SKU's demands outside campaigns. The next review needs it to tell outliers
+// before it has seen all places. All places must have been pooled.
+func (tx *txn) noteDemandSize() {
+	if !tx.method.poolsDemandSize {
+		return
+	}
+	tx.head.DemandSize = 0
+	if usual := tx.findPooled(nil); usual.Demands > 0 {
+		tx.head.DemandSize = divide(usual.Units, usual.Demands)
+	}
+}
+
 // estimatePlaces replaces each place's average with its posterior. All places must have been pooled.
 func (tx *txn) estimatePlaces() {
 	for i := range tx.places {
@@ -44,9 +56,9 @@ func (tx *txn) estimatePlaces() {
 
 func (tx *txn) estimatePlace(p *place) posterior {
 	if !tx.isEstablished(&p.forecast) {
-		return estimateDemand(p.pace, tx.sumPeers(p), sizePriorDemands)
+		return estimateDemand(p.pace, tx.sumPeers(p), ratePriorDemands, sizePriorDemands)
 	}
-	demand := estimateDemand(p.pace, tx.sumPeers(p), establishedSizePriorDemands)
+	demand := estimateDemand(p.pace, tx.sumPeers(p), tx.method.ratePriorDemands, establishedSizePriorDemands)
 	demand.rate = multiply(demand.rate, tx.readTrend())
 	return demand
 }
@@ -118,9 +130,20 @@ func (tx *txn) countNeeded(p *place, span state.Time) int64 {
 	}
 	// The margin need only last until another refill could arrive, as in an (s, S) policy.
 	if short, _ := tx.coverLimits(&p.forecast); span > short && tx.isEstablished(&p.forecast) {
-		return p.posterior.boundDemand(short, deviations) + p.demandIn(span-short)
+		return p.posterior.boundDemand(short, deviations) + tx.countCoverDemand(p, span-short)
 	}
 	return p.posterior.boundDemand(span, deviations)
+}
+
+// countCoverDemand returns the units that a refill adds for a span beyond the reorder point. They leave out the rise
+// that the SKU shares with the shop, as in a damped trend (Gardner and McKenzie, 1985). If the rise lasts, the next
+// refill only comes sooner. If it was a peak, units that were bought for it would be left over.
+func (tx *txn) countCoverDemand(p *place, span state.Time) int64 {
+	if t := tx.head.Trend; t != nil && tx.method.dampsShopRise {
+		rise := max(state.One, min(t.Factor, t.Shop.Factor))
+		span = mulDiv(span, state.One, rise)
+	}
+	return p.demandIn(span)
 }
 
 func (tx *txn) serviceDeviations() state.Decimal {
@@ -137,9 +160,19 @@ func (tx *txn) countKept(p *place, span state.Time) int64 {
 	case !tx.usesPosterior:
 		return p.demandIn(span)
 	case p.pace.isActive() || tx.locationOf(p).ReadKind(tx.c) == "warehouse":
-		return p.posterior.boundDemand(span, deviations)
+		return tx.estimateDonorDemand(p).boundDemand(span, deviations)
 	}
 	return estimateLatentDemand(p.pace, tx.sumPeers(p), tx.scale).boundDemand(span, deviations)
+}
+
+// estimateDonorDemand takes the size of a place's demands at face value, with its outliers, if that is more than the
+// forecast. A large order is too little evidence to buy for the next one, but enough not to give away the stock for it.
+func (tx *txn) estimateDonorDemand(p *place) posterior {
+	demand := p.posterior
+	if tx.method.protectsDonors && p.pace.isActive() {
+		demand.size = max(demand.size, divide(p.pace.Units+p.pace.Excess, p.pace.Demands))
+	}
+	return demand
 }
 
 // isSurelyLeft reports whether stock outlasts a time even if demand is far higher than it seems.

@@ -76,6 +76,8 @@ type Head struct {
 	HasPast    bool       `v:"has_past" since:"feature.Imports" rare:"true"`    // it has [PastSales]
 
 	Trend *Trend `v:"trend" since:"feature.ShopTrend" rare:"true"`
+
+	DemandSize state.Decimal `v:"demand_size" since:"feature.RisingDemand" rare:"true"` // see [txn.noteDemandSize]
 }
 
 // Place is what reviews know of a location and pool. It is not written while only time passes.

@@ -12,31 +12,44 @@ type Pace struct {
 	Span  state.Time    `v:"span"`
 
 	Demands state.Decimal `v:"demands" since:"feature.DemandPosterior" rare:"true"` // the separate orders and sales among Units
+	// What outliers have sold beyond the units that count; see [txn.estimateDonorDemand].
+	Excess state.Decimal `v:"excess" since:"feature.RisingDemand" rare:"true"`
 }
 
 // addSales adds a period, then shrinks the whole to the window, so that older periods fade.
 func (p *Pace) addSales(units int64, span, window state.Time) {
-	const most = maxResult / int64(state.One)
-	p.Units = min(max(0, p.Units+state.Decimal(min(max(units, -most), most))*state.One), maxResult)
+	p.Units = addUnits(p.Units, units)
 	if p.Span += span; p.Span > window {
 		if p.Demands > 0 {
 			p.Demands = max(1, mulDiv(p.Demands, window, p.Span))
 		}
+		if p.Excess > 0 {
+			p.Excess = mulDiv(p.Excess, window, p.Span)
+		}
 		p.Units, p.Span = mulDiv(p.Units, window, p.Span), window
 	}
+}
+
+// addUnits returns a sum that is neither negative nor above maxResult.
+func addUnits(sum state.Decimal, units int64) state.Decimal {
+	const most = maxResult / int64(state.One)
+	return min(max(0, sum+state.Decimal(min(max(units, -most), most))*state.One), maxResult)
 }
 
 // outlierDemands is by how many usual demands a period's sales may exceed what their number suggests.
 const outlierDemands = 8
 
 // addDemands counts a period's demands, and returns how many of its units should count. One huge
-// order, or its cancellation, says little about the next.
-func (p *Pace) addDemands(demands, units int64) int64 {
+// order, or its cancellation, says little about the next. A place's first few demands may all have been
+// small, so its usual demand is raised towards skuSize, the mean of all places.
+func (p *Pace) addDemands(demands, units int64, skuSize state.Decimal) int64 {
 	if units > 0 {
 		demands = max(1, demands)
 	}
 	if p.Demands >= 2*state.One {
-		most := roundUnits(mulDiv(max(state.One, divide(p.Units, p.Demands)), max(demands, -demands)+outlierDemands, 1))
+		own := divide(p.Units, p.Demands)
+		size := max(state.One, own, limitPrior(skuSize, own))
+		most := roundUnits(mulDiv(size, max(demands, -demands)+outlierDemands, 1))
 		units = min(max(units, -most), most)
 	}
 	p.Demands = max(1, p.Demands+state.Decimal(demands)*state.One) // 0 would mean that they were not counted

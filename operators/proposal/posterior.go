@@ -16,7 +16,7 @@ type posterior struct {
 
 // These were chosen on April to October 2011 of the data set of bench/proposals.
 const (
-	ratePriorDemands = 4 * state.One // how many demands the prior of the rate stands for
+	ratePriorDemands = 4 * state.One // how many demands the prior of a young pace's rate stands for; see [method]
 	sizePriorDemands = 8 * state.One // and that of the size, which varies more
 	// A place with an established pace is refilled on fewer demands, so its sizes lean more on its peers.
 	establishedSizePriorDemands = 16 * state.One
@@ -34,16 +34,16 @@ func measureDemand(p Pace) posterior {
 }
 
 // estimateDemand draws a place's own pace towards that of its peers. own must have demands.
-// sizeWeight is how many demands the prior of the size stands for.
-func estimateDemand(own, peers Pace, sizeWeight state.Decimal) posterior {
+// The weights are how many demands the priors of the rate and of the size stand for.
+func estimateDemand(own, peers Pace, rateWeight, sizeWeight state.Decimal) posterior {
 	seen := measureDemand(own)
 	if peers.Demands <= 0 {
 		return seen
 	}
-	prior, shape := measureDemand(peers), own.Demands+ratePriorDemands
+	prior, shape := measureDemand(peers), own.Demands+rateWeight
 	rate, size := limitPrior(prior.rate, seen.rate), limitPrior(prior.size, seen.size)
 	return posterior{shape: shape,
-		rate: mulDiv(shape, state.Day, own.Span+mulDiv(state.Day, ratePriorDemands, rate)),
+		rate: mulDiv(shape, state.Day, own.Span+mulDiv(state.Day, rateWeight, rate)),
 		size: divide(own.Units+multiply(size, sizeWeight), own.Demands+sizeWeight)}
 }
 

@@ -241,6 +241,9 @@ func (s *step) noteOnOrder(p *place) {
 
 func (s *step) endCount() {
 	s.updateTrend(s.review.readOutcome())
+	if s.usesPosterior {
+		s.noteDemandSize()
+	}
 	if s.head.HasPast && s.review.Fullest.Key != "" {
 		s.review.Pass = passPast
 		return

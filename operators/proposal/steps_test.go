@@ -72,6 +72,12 @@ func TestReviewInStepsProposesAlike(t *testing.T) {
 					t.Fatal(err)
 				}
 			})
+		case 20:
+			both(func(s *shop) {
+				if err := s.rig.Raise(feature.RisingDemand); err != nil {
+					t.Fatal(err)
+				}
+			})
 		case 30:
 			both(func(s *shop) {
 				s.sendEvent("campaign", &event.Campaign{Campaign: "hat days", Locations: []string{name(0), name(3), name(297)}, From: s.rig.Now(), Until: s.rig.Now() + 9*state.Day})

@@ -43,15 +43,12 @@ type Trend struct {
 
 // These were chosen on April to October 2011 of the data set of bench/proposals.
 const (
-	trendPriorDemands = 16 * state.One // how many of an SKU's demands the shop's trend stands for
-	outcomePause      = 3 * state.Day  // between two reports of an SKU
+	outcomePause = 3 * state.Day // between two reports of an SKU
 	// A place counts with at most twice its expected demands and this many more, since its own rush says little about the others.
 	rushDemands = 4 * state.One
 
 	highestTrend    = 2 * state.One
 	lowestShopTrend = state.One / 2
-	// An SKU can't tell its own fall from a closed week, so it goes only a little below the shop.
-	lowestOwnTrend = state.One * 9 / 10
 )
 
 // roundTrend rounds to whole percent, which is how proposals show it.
@@ -130,6 +127,9 @@ func (tx *txn) discountPast(p *Place, span state.Time) {
 	if usual.Demands > 0 { // 0 would mean that they were not counted
 		usual.Demands = max(1, mulDiv(usual.Demands, span, whole))
 	}
+	if usual.Excess > 0 {
+		usual.Excess = mulDiv(usual.Excess, span, whole)
+	}
 	usual.Units, usual.Span = mulDiv(usual.Units, span, whole), mulDiv(usual.Span, span, whole)
 	p.OpeningSpan, p.OpeningDemands = mulDiv(p.OpeningSpan, span, whole), mulDiv(p.OpeningDemands, span, whole)
 }
@@ -168,7 +168,8 @@ func (tx *txn) updateTrend(outcome Outcome) {
 	t.At = tx.now
 	t.Recent = Outcome{Seen: mulDiv(max(0, sum.Seen), window, span), Expected: mulDiv(sum.Expected, window, span)}
 	t.Shop = tx.readShopTrend()
-	t.Factor = estimateTrend(t.Recent, t.Shop.Factor)
+	tx.method = selectMethod(tx.c.Level(), &t) // as the later steps of a review will
+	t.Factor = tx.method.estimateTrend(t.Recent, t.Shop.Factor)
 
 	t.Unreported = t.Unreported.addOutcome(outcome)
 	t.Reported = min(t.Reported, tx.now) // log time can be rewound
@@ -188,8 +189,8 @@ func (tx *txn) readShopTrend() ShopTrend {
 }
 
 // estimateTrend is the mean of a Gamma-Poisson posterior whose prior is the shop's trend.
-func estimateTrend(own Outcome, shop state.Decimal) state.Decimal {
-	factor := divide(own.Seen+multiply(trendPriorDemands, shop), own.Expected+trendPriorDemands)
-	lowest := multiply(min(shop, state.One), lowestOwnTrend)
+func (m *method) estimateTrend(own Outcome, shop state.Decimal) state.Decimal {
+	factor := divide(own.Seen+multiply(m.trendPriorDemands, shop), own.Expected+m.trendPriorDemands)
+	lowest := multiply(min(shop, state.One), m.lowestOwnTrend)
 	return roundTrend(min(max(factor, lowest), highestTrend))
 }

@@ -26,6 +26,7 @@ type txn struct {
 	stores []string   // in whose catchments there is demand
 
 	usesPosterior bool // otherwise average sales are taken for certain
+	method        *method
 	minEvidence   int64
 	prior         Pace // of the category
 	pooled        []pooledPace
@@ -70,6 +71,7 @@ func (o *Operator) beginTxn(c operators.Context, now state.Time) *txn {
 	tx.minEvidence = policy.MinEvidence(c.Level(), tx.policy)
 	tx.usesPosterior = tx.minEvidence > 0
 	tx.head, _ = o.heads.Get(c, "")
+	tx.method = selectMethod(c.Level(), tx.head.Trend)
 	return tx
 }
 
@@ -92,6 +94,7 @@ func (tx *txn) loadAllPlaces(stock []event.StockPosition) {
 		tx.reportPace(category, tx.sumUsualPaces())
 	}
 	tx.poolPaces()
+	tx.noteDemandSize()
 	tx.estimatePlaces()
 }
 
@@ -183,7 +186,12 @@ func (tx *txn) recordDemands(row *Place, demands, sold int64) int64 {
 	if sold == 0 {
 		return 0
 	}
-	return row.currentPace().addDemands(demands, sold)
+	pace := row.currentPace()
+	counted := pace.addDemands(demands, sold, tx.head.DemandSize)
+	if tx.method.protectsDonors {
+		pace.Excess = addUnits(pace.Excess, sold-counted)
+	}
+	return counted
 }
 
 // forecastPlace derives the pace. A campaign has its own, so that neither the calm before it nor

@@ -14,7 +14,11 @@ func (tx *txn) hasOwnEvidence(f *forecast) bool {
 	if !tx.isEstablished(f) || f.pace.Span < tx.policy.PaceWindow || tx.head.Trend == nil || tx.head.Trend.Shop.IgnoresRefills {
 		return false
 	}
-	return 2*roundUnits(multiply(f.pace.Demands, tx.readTrend())) >= tx.minEvidence
+	demands := roundUnits(multiply(f.pace.Demands, tx.readTrend()))
+	if f.free == 0 {
+		demands += tx.method.missedDemands
+	}
+	return 2*demands >= tx.minEvidence
 }
 
 // findOverdue returns by when the goods for a shortage should have come.

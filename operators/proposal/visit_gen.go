@@ -300,17 +300,20 @@ func (x *Head) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Int(int64(x.Reviewed)).Int(int64(x.Due)).Int(int64(x.Pause)).Bool(x.Diverged).
 			Structs(e, len(x.Repriced), func(i int) state.Visitable { return &x.Repriced[i] }))
-		if e.Level() >= feature.DemandPosterior && (x.Reported != 0 || x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
+		if e.Level() >= feature.DemandPosterior && (x.Reported != 0 || x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil || x.DemandSize != 0) {
 			e.End(e.Fields(1).Int(int64(x.Reported)))
 		}
-		if e.Level() >= feature.Worklists && (x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
+		if e.Level() >= feature.Worklists && (x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil || x.DemandSize != 0) {
 			e.End(e.Fields(1).Bool(x.Listed))
 		}
-		if e.Level() >= feature.Imports && (x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
+		if e.Level() >= feature.Imports && (x.QuietUntil != 0 || x.HasPast || x.Trend != nil || x.DemandSize != 0) {
 			e.End(e.Fields(2).Int(int64(x.QuietUntil)).Bool(x.HasPast))
 		}
-		if e.Level() >= feature.ShopTrend && (x.Trend != nil) {
+		if e.Level() >= feature.ShopTrend && (x.Trend != nil || x.DemandSize != 0) {
 			e.End(e.Fields(1).Optional(e, x.Trend != nil, x.Trend))
+		}
+		if e.Level() >= feature.RisingDemand && (x.DemandSize != 0) {
+			e.End(e.Fields(1).Int(int64(x.DemandSize)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).Int((*int64)(&x.Reviewed)).Int((*int64)(&x.Due)).Int((*int64)(&x.Pause)).Bool(&x.Diverged)
@@ -327,19 +330,25 @@ func (x *Head) Visit(v state.Visitor) {
 		if d.Level() >= feature.ShopTrend && d.VisitsRare(false) {
 			state.VisitOptional(v, "trend", &x.Trend)
 		}
+		if d.Level() >= feature.RisingDemand && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.DemandSize))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(33).AddStructs(len(x.Repriced), func(i int) state.Visitable { return &x.Repriced[i] })
-		if b.Level() >= feature.DemandPosterior && (x.Reported != 0 || x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
+		if b.Level() >= feature.DemandPosterior && (x.Reported != 0 || x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil || x.DemandSize != 0) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.Worklists && (x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
+		if b.Level() >= feature.Worklists && (x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil || x.DemandSize != 0) {
 			b.Add(1)
 		}
-		if b.Level() >= feature.Imports && (x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
+		if b.Level() >= feature.Imports && (x.QuietUntil != 0 || x.HasPast || x.Trend != nil || x.DemandSize != 0) {
 			b.Add(10)
 		}
-		if b.Level() >= feature.ShopTrend && (x.Trend != nil) {
+		if b.Level() >= feature.ShopTrend && (x.Trend != nil || x.DemandSize != 0) {
 			b.Add(5).AddStruct(x.Trend != nil, x.Trend)
+		}
+		if b.Level() >= feature.RisingDemand && (x.DemandSize != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.Time("reviewed", &x.Reviewed)
@@ -347,18 +356,21 @@ func (x *Head) Visit(v state.Visitor) {
 		v.Time("pause", &x.Pause)
 		v.Bool("diverged", &x.Diverged)
 		state.VisitStructs(v, "repriced", &x.Repriced)
-		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Reported != 0 || x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Reported != 0 || x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil || x.DemandSize != 0) {
 			v.Time("reported", &x.Reported)
 		}
-		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
+		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Listed || x.QuietUntil != 0 || x.HasPast || x.Trend != nil || x.DemandSize != 0) {
 			v.Bool("listed", &x.Listed)
 		}
-		if v.Level() >= feature.Imports && state.VisitsRare(v, x.QuietUntil != 0 || x.HasPast || x.Trend != nil) {
+		if v.Level() >= feature.Imports && state.VisitsRare(v, x.QuietUntil != 0 || x.HasPast || x.Trend != nil || x.DemandSize != 0) {
 			v.Time("quiet_until", &x.QuietUntil)
 			v.Bool("has_past", &x.HasPast)
 		}
-		if v.Level() >= feature.ShopTrend && state.VisitsRare(v, x.Trend != nil) {
+		if v.Level() >= feature.ShopTrend && state.VisitsRare(v, x.Trend != nil || x.DemandSize != 0) {
 			state.VisitOptional(v, "trend", &x.Trend)
+		}
+		if v.Level() >= feature.RisingDemand && state.VisitsRare(v, x.DemandSize != 0) {
+			v.Decimal("demand_size", &x.DemandSize)
 		}
 	}
 }
@@ -421,24 +433,36 @@ func (x *Place) Visit(v state.Visitor) {
 func (x *Pace) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Int(int64(x.Units)).Int(int64(x.Span)))
-		if e.Level() >= feature.DemandPosterior && (x.Demands != 0) {
+		if e.Level() >= feature.DemandPosterior && (x.Demands != 0 || x.Excess != 0) {
 			e.End(e.Fields(1).Int(int64(x.Demands)))
+		}
+		if e.Level() >= feature.RisingDemand && (x.Excess != 0) {
+			e.End(e.Fields(1).Int(int64(x.Excess)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).Int((*int64)(&x.Units)).Int((*int64)(&x.Span))
 		if d.Level() >= feature.DemandPosterior && d.VisitsRare(false) {
 			d.Fields(1).Int((*int64)(&x.Demands))
 		}
+		if d.Level() >= feature.RisingDemand && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Excess))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(18)
-		if b.Level() >= feature.DemandPosterior && (x.Demands != 0) {
+		if b.Level() >= feature.DemandPosterior && (x.Demands != 0 || x.Excess != 0) {
+			b.Add(9)
+		}
+		if b.Level() >= feature.RisingDemand && (x.Excess != 0) {
 			b.Add(9)
 		}
 	} else {
 		v.Decimal("units", &x.Units)
 		v.Time("span", &x.Span)
-		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Demands != 0) {
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Demands != 0 || x.Excess != 0) {
 			v.Decimal("demands", &x.Demands)
+		}
+		if v.Level() >= feature.RisingDemand && state.VisitsRare(v, x.Excess != 0) {
+			v.Decimal("excess", &x.Excess)
 		}
 	}
 }
