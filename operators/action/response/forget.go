@@ -23,6 +23,7 @@ const (
 	// minProbability keeps one lucky response from counting for too much evidence.
 	minProbability = state.One / 100
 	// maxPastDays covers the time for which an offer can be corrected.
+	// No limit: an offer is deleted before its day is.
 	maxPastDays = 16
 )
 

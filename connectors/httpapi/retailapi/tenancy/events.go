@@ -215,6 +215,7 @@ func (s *Sender) adoptCampaignName(ctx context.Context, owner *Tenant, name *str
 
 // AdoptClick is [Sender.AdoptTouch], and also resolves the UTM campaign.
 func (s *Sender) AdoptClick(ctx context.Context, e *event.Click) error {
+	s.drop("timezone", &e.Timezone) // it would move the quiet hours of the retailer and of all other brands
 	if err := s.AdoptTouch(ctx, &e.SKU, &e.Brand, &e.Campaign); err != nil || e.UTM == nil {
 		return err
 	}
