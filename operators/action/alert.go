@@ -175,8 +175,9 @@ func (o *Operator) endAliasOffers(c operators.Context, e *event.OffersEnded) err
 // visited: after splits and merges, aliases can form a cycle.
 func (o *Operator) endOffers(c operators.Context, e *event.OffersEnded) {
 	// This comes first, because a withdrawn offer takes no purchase as its response.
-	o.openFeedback().learnFromTrigger(c, e, func(sku string) bool {
-		return o.isBoughtIn(c, sku, e.SKUs) || openStyles(o).isStyleIn(c, sku, e.SKUs)
+	o.openFeedback().learnFromTrigger(c, e, func(f *Feedback) bool {
+		isBought := func(sku string) bool { return o.isBoughtIn(c, sku, e.SKUs) }
+		return slices.ContainsFunc(f.SKUs, isBought) || openStyles(o).isAnyStyleIn(c, f.Styles, e.SKUs)
 	})
 	o.withdrawAlerts(c, e)
 	o.dropOutdatedDeferrals(c, e)

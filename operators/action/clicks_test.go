@@ -184,3 +184,48 @@ func TestQuietHoursFollowTheReportedTimezone(t *testing.T) {
 		}
 	}
 }
+
+func (s *webShop) reportZone(zone string, who ...event.Identifier) {
+	s.t.Helper()
+	s.send("identity.linked", &event.IdentityLinked{Identifiers: who, Rule: "identify", Timezone: zone})
+}
+
+func TestLinkReportsATimezone(t *testing.T) {
+	const angeles = "America/Los_Angeles"
+	account, browser := event.Identifier{Type: "account", Value: "a1"}, event.Identifier{Type: "cookie", Value: "c1"}
+	for name, who := range map[string][]event.Identifier{
+		"a lone identifier": {shopper[0], shopper[0]},
+		"a new browser":     {browser, shopper[0]},
+		"a new account":     {browser, shopper[0], account},
+	} {
+		t.Run(name, func(t *testing.T) {
+			runInShops(t, func(t *testing.T, s *webShop) {
+				s.click("product.viewed", event.Click{SKU: "cap", Timezone: "Europe/Paris"})
+				before := s.readProfile(shopper)
+				s.reportZone(angeles, who...)
+				s.reportZone("Mars/Olympus", who...)
+				after := s.readProfile(shopper)
+				if after.Timezone != angeles {
+					t.Errorf("time zone = %q; want %q", after.Timezone, angeles)
+				}
+				if after.Value.Index != before.Value.Index || *after.LastTouch != *before.LastTouch {
+					t.Errorf("profile = %+v; want the value and the last touch of %+v", after, before)
+				}
+			})
+		})
+	}
+}
+
+// The restock is at 10:00 UTC, which is night in Los Angeles.
+func TestWaitingReminderFollowsTheTimezoneOfALink(t *testing.T) {
+	for zone, want := range map[string]int{"Europe/Paris": 1, "America/Los_Angeles": 0} {
+		s := newWebShop(t, feature.CustomerZones, 1)
+		s.click("product.favourited", event.Click{SKU: "cap"})
+		s.reportZone(zone, shopper[0], shopper[0])
+		s.count("cap", "depot", 5)
+		s.wait(5 * state.Minute)
+		if len(s.offers) != want {
+			t.Errorf("%d offers in the zone %q; want %d", len(s.offers), zone, want)
+		}
+	}
+}

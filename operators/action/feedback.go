@@ -28,6 +28,8 @@ type Feedback struct {
 	HasResponse bool       `v:"has_response"`
 	IsVoid      bool       `v:"is_void"` // it had no chance, so it counts only with a response
 	Counted     state.Time `v:"counted"` // the log time of the expiry, or 0 before it
+
+	Styles []OfferedStyle `v:"styles" rare:"true"` // those of SKUs that are style codes
 }
 
 // countOutcome returns the offers and responses that the model has counted for f.
@@ -68,6 +70,7 @@ func (l feedbackLog) awaitFeedback(c operators.Context, tx *txn, x *candidate, i
 		for i := range e.Facts.Others {
 			f.SKUs = append(f.SKUs, e.Facts.Others[i].SKU)
 		}
+		f.Styles = listOfferedStyles(&e.Facts)
 	}
 	if tx.features.hasOverlong {
 		operators.CountForgotten(c, "response_features", 1)
@@ -120,14 +123,14 @@ func (l feedbackLog) learnFromWithdrawal(c operators.Context, id, reason string)
 }
 
 // learnFromTrigger counts a purchase as a response, and ends the learning of a customer who objects to profiling.
-// hasSKU tells which products a purchase has.
-func (l feedbackLog) learnFromTrigger(c operators.Context, e *event.OffersEnded, hasSKU func(sku string) bool) {
+// hasProduct tells whether the purchase has a product that an offer names.
+func (l feedbackLog) learnFromTrigger(c operators.Context, e *event.OffersEnded, hasProduct func(*Feedback) bool) {
 	if !l.rows.HasRows(c) {
 		return
 	}
 	switch {
 	case e.Reason == OutcomeBought:
-		for _, id := range l.rows.KeysWhere(c, func(f *Feedback) bool { return f.isResponse(e.Bought, hasSKU) }) {
+		for _, id := range l.rows.KeysWhere(c, func(f *Feedback) bool { return f.isResponse(e.Bought, hasProduct) }) {
 			l.updateFeedback(c, id, func(f *Feedback) { f.HasResponse = true })
 		}
 	case e.Reason == ReasonConsent && event.ConsentsAt(c.Level(), e.Consents).OptedOut():
@@ -139,14 +142,14 @@ func (l feedbackLog) learnFromTrigger(c operators.Context, e *event.OffersEnded,
 
 // isResponse reports whether a purchase is a new response to an offer. Its own time decides, since a till may upload
 // it hours later. Marketing that names no product takes any purchase as a response.
-func (f *Feedback) isResponse(bought state.Time, hasSKU func(sku string) bool) bool {
+func (f *Feedback) isResponse(bought state.Time, hasProduct func(*Feedback) bool) bool {
 	if f.HasResponse || f.IsVoid || bought <= f.Offered || bought > f.ValidUntil {
 		return false
 	}
 	if len(f.SKUs) == 0 {
 		return f.IsMarketing
 	}
-	return slices.ContainsFunc(f.SKUs, hasSKU)
+	return hasProduct(f)
 }
 
 // dropFeedback forgets an offer. The model keeps what it has already counted.

@@ -108,6 +108,7 @@ func (o *Operator) isOutdated(r operators.Reader, rule *event.ActionRule, trigge
 	case rule == nil || rule.Purpose != event.PurposeMarketing || e.Bought <= trigger.Time:
 		return false
 	}
-	isBought := o.isBoughtIn(r, trigger.SKU, e.SKUs) || openStyles(o).isStyleIn(r, trigger.SKU, e.SKUs)
+	style := []OfferedStyle{{Code: trigger.SKU, Brand: trigger.Brand}}
+	isBought := o.isBoughtIn(r, trigger.SKU, e.SKUs) || openStyles(o).isAnyStyleIn(r, style, e.SKUs)
 	return rule.About == "" || rule.About == event.AboutTrigger && isBought
 }

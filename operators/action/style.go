@@ -82,9 +82,6 @@ func (k *keptSizes) addVariantPurchases(o *Operator, r operators.Reader, profile
 		}
 		counted = append(counted, kept.sku)
 		joined.Bought += max(1, cmp.Or(findInterest(profile.Bought, kept.sku), noInterest).Bought)
-		if kept.bought >= x.Last {
-			joined.InCart = 0
-		}
 		if !o.isBoughtRegularly(r, profile, kept.sku) { // a regular purchase starts no cool-down
 			joined.LastBought = max(joined.LastBought, kept.bought)
 		}
@@ -140,12 +137,31 @@ func (sf styleFinder) isOfferedStyleIn(r operators.Reader, offer *event.ActionFa
 	return offer.Style != nil && slices.ContainsFunc(bought, isVariant)
 }
 
-// isStyleIn reports whether a purchase has a variant of a style with a code. The style may be of any brand.
-func (sf styleFinder) isStyleIn(r operators.Reader, code string, bought []string) bool {
-	return sf.HasStyles(r) && slices.ContainsFunc(bought, func(sku string) bool {
-		p := sf.Products.Get(r, sku)
-		return p != nil && p.Style == code && sf.isVariantOf(r, sku, code, p.Brand)
+// isAnyStyleIn reports whether a purchase has a variant of one of some styles.
+func (sf styleFinder) isAnyStyleIn(r operators.Reader, styles []OfferedStyle, bought []string) bool {
+	return slices.ContainsFunc(styles, func(style OfferedStyle) bool {
+		isVariant := func(sku string) bool { return sf.isVariantOf(r, sku, style.Code, style.Brand) }
+		return slices.ContainsFunc(bought, isVariant)
 	})
+}
+
+// OfferedStyle is a style that an offer names. The code alone is not enough, because brands may share it.
+type OfferedStyle struct {
+	Code  string `v:"code"`
+	Brand string `v:"brand"`
+}
+
+// listOfferedStyles returns the styles among the products that an offer names.
+func listOfferedStyles(offer *event.ActionFacts) (styles []OfferedStyle) {
+	if offer.Style != nil {
+		styles = append(styles, OfferedStyle{Code: offer.SKU, Brand: offer.Style.Brand})
+	}
+	for i := range offer.Others {
+		if other := &offer.Others[i]; other.Style != nil {
+			styles = append(styles, OfferedStyle{Code: other.SKU, Brand: other.Style.Brand})
+		}
+	}
+	return styles
 }
 
 // findOfferedBrand returns the brand of the SKU or style that an offer is about, or "".

@@ -312,3 +312,48 @@ func TestVariantOfAViewedStyleIsRecommended(t *testing.T) {
 		}
 	})
 }
+
+func TestOtherBrandsVariantIsNoResponse(t *testing.T) {
+	for bought, want := range map[string]int{"halda-M": 1, "other-M": 0} {
+		runInShops(t, func(t *testing.T, s *webShop) {
+			s.addShirt("other", "M")
+			s.count("halda-M", "harbour", 4)
+			s.click("product.viewed", event.Click{SKU: "oxford", Brand: "halda"})
+			s.enterStore()
+			s.buy(bought, "harbour")
+			if got := s.countResponses(); got != want {
+				t.Errorf("%d responses after a purchase of %s; want %d", got, bought, want)
+			}
+		})
+	}
+}
+
+func TestEnquiryForAStyle(t *testing.T) {
+	for name, test := range map[string]struct {
+		prepare func(*webShop)
+		want    []string
+	}{
+		"a size is here": {func(s *webShop) { s.count("halda-M", "harbour", 4) }, nil},
+		"no size is here": {func(*webShop) {},
+			[]string{"offer to ship it or to hold it elsewhere; Shirt (oxford): 0 here, 3 at depot"}},
+		"two brands have the code": {func(s *webShop) { s.addShirt("other", "M") }, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			runInShops(t, func(t *testing.T, s *webShop) {
+				s.count("halda-L", "depot", 3)
+				test.prepare(s)
+				s.send("stock.asked", &event.StockAsked{SKU: "oxford", Location: "harbour", Staff: "ann",
+					Customer: shopper})
+				s.expectMessages(s.takeMessages(), test.want...)
+				err := s.Rows("inventory", "oxford", func(table *state.Table, _ string, _ state.Visitable) {
+					if table.Name != "watchers" {
+						t.Errorf("the style's code has a row in the inventory table %s", table.Name)
+					}
+				})
+				if err != nil {
+					t.Fatal(err)
+				}
+			})
+		})
+	}
+}

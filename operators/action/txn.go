@@ -180,6 +180,9 @@ func (tx *txn) setFacts() {
 	f.SetNumber(policy.TriggerMinutes, int64(max(0, t.Until-t.Time)/state.Minute))
 	f.SetNumber(policy.TriggerQuantity, t.Quantity)
 	f.SetFlag(policy.TriggerBought, tx.boughtDuring())
+	if len(tx.profile.Interests) > 0 { // most triggers leave the lists unranked
+		tx.o.openCatalogue().EndBoughtCartLines(tx.r, tx.profile)
+	}
 	policy.SetCustomerFacts(f, tx.profile)
 }
 

@@ -246,14 +246,23 @@ func (x *Feedback) Visit(v state.Visitor) {
 		e.End(e.Fields(12).String(x.Rule).String(x.Action).Structs(e, len(x.Features), func(i int) state.Visitable { return &x.Features[i] }).Int(int64(x.Predicted)).
 			Int(int64(x.Probability)).Int(int64(x.Offered)).Int(int64(x.ValidUntil)).Strings(e, x.SKUs).Bool(x.IsMarketing).Bool(x.HasResponse).Bool(x.IsVoid).
 			Int(int64(x.Counted)))
+		if len(x.Styles) > 0 {
+			e.End(e.Fields(1).Structs(e, len(x.Styles), func(i int) state.Visitable { return &x.Styles[i] }))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Rule).String(&x.Action)
 		state.VisitStructs(v, "features", &x.Features)
 		d.Fields(4).Int((*int64)(&x.Predicted)).Int((*int64)(&x.Probability)).Int((*int64)(&x.Offered)).Int((*int64)(&x.ValidUntil))
 		state.VisitStrings(v, "skus", &x.SKUs)
 		d.Fields(4).Bool(&x.IsMarketing).Bool(&x.HasResponse).Bool(&x.IsVoid).Int((*int64)(&x.Counted))
+		if d.VisitsRare(false) {
+			state.VisitStructs(v, "styles", &x.Styles)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(68+len(x.Rule)+len(x.Action)).AddStructs(len(x.Features), func(i int) state.Visitable { return &x.Features[i] }).AddStrings(x.SKUs)
+		if len(x.Styles) > 0 {
+			b.Add(5).AddStructs(len(x.Styles), func(i int) state.Visitable { return &x.Styles[i] })
+		}
 	} else {
 		v.String("rule", &x.Rule)
 		v.String("action", &x.Action)
@@ -267,6 +276,9 @@ func (x *Feedback) Visit(v state.Visitor) {
 		v.Bool("has_response", &x.HasResponse)
 		v.Bool("is_void", &x.IsVoid)
 		v.Time("counted", &x.Counted)
+		if state.VisitsRare(v, len(x.Styles) > 0) {
+			state.VisitStructs(v, "styles", &x.Styles)
+		}
 	}
 }
 
@@ -663,6 +675,19 @@ func (x *AlertOwner) Visit(v state.Visitor) {
 		if v.Level() >= feature.SharedGTINs && state.VisitsRare(v, x.MasterData != nil) {
 			state.VisitOptional(v, "master_data", &x.MasterData)
 		}
+	}
+}
+
+func (x *OfferedStyle) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Code).String(x.Brand))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Code).String(&x.Brand)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Code) + len(x.Brand))
+	} else {
+		v.String("code", &x.Code)
+		v.String("brand", &x.Brand)
 	}
 }
 

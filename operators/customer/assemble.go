@@ -2,6 +2,7 @@ package customer
 
 import (
 	"anabranch.dev/operators/customer/brandrecord"
+	"anabranch.dev/operators/reference"
 )
 
 // assemble gives each part of a view the tables, ports and parts that it uses.
@@ -22,6 +23,7 @@ func (v *view) assemble(o *Operator) {
 	v.profiles = profileReader{
 		call: c, histories: &v.histories, totals: &v.totals, consents: &v.consents,
 		traits: &v.traits, locations: o.Locations, calibration: o.Calibration, inactivityChecks: o.inactivityChecks,
+		catalogue: reference.Catalogue{Products: o.Products, Styles: o.Styles},
 	}
 	v.backlog = backlog{call: c, tasks: o.tasks, arrivals: o.arrivals}
 	v.forwarder = forwarder{

@@ -79,6 +79,7 @@ type Operator struct {
 	Policies      operators.Broadcast[event.Policy]       `name:"policies"`
 	Locations     operators.Broadcast[event.Location]     `name:"locations"`
 	Products      operators.Broadcast[event.Product]      `name:"products"`
+	Styles        operators.Broadcast[reference.Item]     `name:"styles"`
 	Staff         operators.Broadcast[event.Staff]        `name:"staff"`
 
 	members          operators.Table[Member]              `name:"members" rows:"2*MaxMembers" opts:"inline" erase:"by_handler"`     // row: identifier's key

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators/customer/calibration"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -19,6 +20,7 @@ type profileReader struct {
 	consents  *consentStore
 	traits    *traitStore
 
+	catalogue        reference.Catalogue
 	locations        operators.Broadcast[event.Location]
 	calibration      operators.Broadcast[calibration.Status]
 	inactivityChecks operators.Table[InactivityCheck]
@@ -89,6 +91,7 @@ func (pr *profileReader) findStoreZone(location string) string {
 func (pr *profileReader) readProfile(id string, list []resident) event.CustomerProfile {
 	parts, now := pr.readParts(id, list)
 	p := profile.BuildProfile(id, parts, now, pr.policies.value)
+	pr.catalogue.EndBoughtCartLines(pr.r, &p)
 	var fold profile.Fold // the reader's own may be in use
 	if len(p.Cases) > 0 || slices.ContainsFunc(parts, (*profile.PartialProfile).HasTimezone) {
 		for _, part := range parts {

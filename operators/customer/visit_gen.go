@@ -119,6 +119,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.Products = operators.Reads[event.Product](d, "products")
+	o.Styles = operators.Reads[reference.Item](d, "styles")
 	o.Staff = operators.Reads[event.Staff](d, "staff")
 	o.members = operators.Keeps[Member](d, "members", operators.Inline(), operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
 	o.links = operators.Keeps[Link](d, "links", operators.MaxRows(maxLinks), operators.Erase("by_handler"))

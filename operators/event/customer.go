@@ -41,7 +41,7 @@ type Fact struct {
 	// a [FactUnnamed] to the day on which it is counted.
 	Ordered state.Time `v:"ordered"`
 
-	// Timezone is the IANA time zone that a click reports. The profile keeps the newest one. The timeline omits it.
+	// Timezone is the IANA time zone of a click or a link. The profile keeps the newest one. The timeline omits it.
 	Timezone string `v:"timezone" since:"feature.CustomerZones" rare:"true"`
 }
 
@@ -118,6 +118,9 @@ const (
 
 // FactDescribed records that a person's name or address was supplied.
 const FactDescribed = "identity.described"
+
+// FactTimezoneReported carries the Timezone of an identity link. It is no activity of the person.
+const FactTimezoneReported = "timezone.reported"
 
 // ActivityRecorded ("person.told") carries a fact about a person. It is addressed to the first
 // identifier.
@@ -267,6 +270,9 @@ type Interest struct {
 	LastBought state.Time `v:"last_bought"`
 
 	Regular bool `v:"regular" since:"feature.RepeatGoods" rare:"true"` // the customer buys it again and again
+
+	// When units were last added to the cart. Set only while `in_cart` is above 0.
+	LastAdded state.Time `v:"last_added" since:"feature.StyleInterest" rare:"true"`
 }
 
 // Consent is a person's latest choice for one purpose, medium and brand.

@@ -15,6 +15,10 @@ type IdentityLinked struct {
 	Authenticated bool         `v:"authenticated"`             // true if the person has proved that the identifiers are theirs, for example by logging in
 	Rule          string       `v:"rule" privacy:"kept"`       // the kind of evidence, such as `qr_scan` or `login`. The identity policy gives each rule a weight
 	Reason        string       `v:"reason" privacy:"reason"`   // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
+
+	// The customer's time zone, such as `America/Los_Angeles`. An invalid value is ignored; see
+	// docs/reference/features/actions.md#time-zone.
+	Timezone string `v:"timezone" privacy:"timezone" since:"feature.CustomerZones" rare:"true"`
 }
 
 // RuleRespelled names the link between two pseudonyms that one identifier has got from different releases.

@@ -51,6 +51,9 @@ func (e *StockAsked) TrimToLevel(level uint64) state.Visitable {
 func (e *IdentityLinked) TrimToLevel(level uint64) state.Visitable {
 	trimmed := *e
 	trimmed.Identifiers = trimIdentifiers(e.Identifiers, level)
+	if level < feature.CustomerZones {
+		trimmed.Timezone = ""
+	}
 	return &trimmed
 }
 

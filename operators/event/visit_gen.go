@@ -2389,8 +2389,11 @@ func (x *Interest) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).String(x.SKU).String(x.Brand).String(x.Category).Int(x.Viewed).Int(x.Tried).Bool(x.Favourite).Int(x.InCart).Int(x.Bought).Int(int64(x.Last)).
 			Int(int64(x.LastBought)))
-		if e.Level() >= feature.RepeatGoods && (x.Regular) {
+		if e.Level() >= feature.RepeatGoods && (x.Regular || x.LastAdded != 0) {
 			e.End(e.Fields(1).Bool(x.Regular))
+		}
+		if e.Level() >= feature.StyleInterest && (x.LastAdded != 0) {
+			e.End(e.Fields(1).Int(int64(x.LastAdded)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(10).String(&x.SKU).String(&x.Brand).String(&x.Category).Int(&x.Viewed).Int(&x.Tried).Bool(&x.Favourite).Int(&x.InCart).Int(&x.Bought).
@@ -2398,10 +2401,16 @@ func (x *Interest) Visit(v state.Visitor) {
 		if d.Level() >= feature.RepeatGoods && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.Regular)
 		}
+		if d.Level() >= feature.StyleInterest && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.LastAdded))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(70 + len(x.SKU) + len(x.Brand) + len(x.Category))
-		if b.Level() >= feature.RepeatGoods && (x.Regular) {
+		if b.Level() >= feature.RepeatGoods && (x.Regular || x.LastAdded != 0) {
 			b.Add(1)
+		}
+		if b.Level() >= feature.StyleInterest && (x.LastAdded != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.String("sku", &x.SKU)
@@ -2414,8 +2423,11 @@ func (x *Interest) Visit(v state.Visitor) {
 		v.Int("bought", &x.Bought)
 		v.Time("last", &x.Last)
 		v.Time("last_bought", &x.LastBought)
-		if v.Level() >= feature.RepeatGoods && state.VisitsRare(v, x.Regular) {
+		if v.Level() >= feature.RepeatGoods && state.VisitsRare(v, x.Regular || x.LastAdded != 0) {
 			v.Bool("regular", &x.Regular)
+		}
+		if v.Level() >= feature.StyleInterest && state.VisitsRare(v, x.LastAdded != 0) {
+			v.Time("last_added", &x.LastAdded)
 		}
 	}
 }
@@ -3435,16 +3447,28 @@ func (x *IdentityLinked) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Structs(e, len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] }).Bool(x.Authenticated).String(x.Rule).
 			String(x.Reason))
+		if e.Level() >= feature.CustomerZones && (x.Timezone != "") {
+			e.End(e.Fields(1).String(x.Timezone))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "identifiers", &x.Identifiers)
 		d.Fields(3).Bool(&x.Authenticated).String(&x.Rule).String(&x.Reason)
+		if d.Level() >= feature.CustomerZones && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Timezone)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(16+len(x.Rule)+len(x.Reason)).AddStructs(len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] })
+		if b.Level() >= feature.CustomerZones && (x.Timezone != "") {
+			b.Add(5 + len(x.Timezone))
+		}
 	} else {
 		state.VisitStructs(v, "identifiers", &x.Identifiers)
 		v.Bool("authenticated", &x.Authenticated)
 		v.String("rule", &x.Rule)
 		v.String("reason", &x.Reason)
+		if v.Level() >= feature.CustomerZones && state.VisitsRare(v, x.Timezone != "") {
+			v.String("timezone", &x.Timezone)
+		}
 	}
 }
 

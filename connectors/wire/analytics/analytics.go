@@ -20,6 +20,8 @@ type analyticsCall struct {
 	unreadable string // a member that should hold JSON and doesn't
 
 	linksUser bool // its identifiers are linked even if the event is of no use
+	// A link needs two identifiers. To carry the time zone of a lone one, it links that identifier with itself.
+	linksItself bool
 
 	userAgent string
 	isFromApp bool // or from a server: not from a tracker in a web page
@@ -114,6 +116,9 @@ func decodeUnusedCall(r wire.Record, call *analyticsCall) operators.Event {
 	if call.linksUser && r.CanLink() {
 		link := *call
 		link.analyticsEvent = analyticsEvent{name: ruleTogether, eventType: linkType}
+		if call.name != "page_view" { // page pings are frequent, and only repeat the zone
+			link.timezone = ""
+		}
 		e, code := r.DecodeTranslation(link.translateSubject(0))
 		if code == "" && e.Reject == nil {
 			return e
@@ -129,6 +134,10 @@ func decodeTranslation(r wire.Record, call *analyticsCall, body []byte) operator
 		return rejectCall(r, call, code, "")
 	case e.Reject == nil:
 	case e.Reject.Code == wire.CodeIdentifiersMissing && call.eventType == linkType:
+		if !call.linksItself && call.hasZoneToReport(r) {
+			call.linksItself = true
+			return decodeTranslation(r, call, call.translateSubject(0))
+		}
 		return ignoreCall(r, call, "linking requires at least two identifiers")
 	default:
 		e.Reject.Fields = append(e.Reject.Fields, operators.Field{Name: wire.FieldSentName, Value: call.shownName()})

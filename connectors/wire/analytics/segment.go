@@ -91,7 +91,7 @@ func readSegment(root document.Loose) *analyticsCall {
 		id:             root.FindText("messageId"),
 		source:         cmp.Or(root.FindText("source"), "segment"),
 		times:          segmentTimes(root),
-		timezone:       context.FindText("timezone"),
+		timezone:       readSegmentZone(root, context, name),
 		identifiers:    segmentIdentifiers(root, context),
 		session:        properties.FindText("session_id"), // not context.sessionId: that is a time, which strangers share
 		url:            cmp.Or(properties.FindText("url"), context.FindMember("page").FindText("url")),

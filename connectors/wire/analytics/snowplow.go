@@ -103,7 +103,7 @@ func readSnowplow(root document.Loose) *analyticsCall {
 		id:             root.FindText("event_id", "eid"),
 		source:         "snowplow",
 		times:          snowplowTimes(root),
-		timezone:       root.FindText("os_timezone", "tz"), // not geo_timezone: the IP address may be a server's
+		timezone:       readSnowplowZone(root),
 		session:        cmp.Or(root.FindText("domain_sessionid", "sid"), app.FindText("sessionId")),
 		url:            root.FindText("page_url", "url"),
 		identifiers: []rawIdentifier{

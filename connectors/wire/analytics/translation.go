@@ -64,6 +64,7 @@ func (c *analyticsCall) translateSubject(i int) []byte {
 	if c.eventType == linkType {
 		// Not authenticated: trackers repeat a remembered user on every page, which must not undo an erasure.
 		t.AddString("rule", c.name)
+		t.AddString("timezone", c.timezone)
 		t.BeginList("identifiers")
 	} else {
 		c.writeClick(&t, c.subjects[i])
@@ -74,6 +75,11 @@ func (c *analyticsCall) translateSubject(i int) []byte {
 	}
 	for i, who := range c.identifiers {
 		if !slices.Contains(c.identifiers[:i], who) {
+			t.writeIdentifier(who.typ, who.value)
+		}
+	}
+	if c.linksItself {
+		for _, who := range c.identifiers {
 			t.writeIdentifier(who.typ, who.value)
 		}
 	}

@@ -180,7 +180,7 @@ func (g *Goods) countFullCarts(f *event.Fact) (n int) {
 		return 0
 	}
 	for item := range f.Goods {
-		at, found := slices.BinarySearchFunc(g.SKUs, item.SKU, func(s SKU, sku string) int { return strings.Compare(s.SKU, sku) })
+		at, found := slices.BinarySearchFunc(g.SKUs, item.SKU, compareSKU)
 		if found && len(g.SKUs[at].Carted) == maxCartChanges && g.SKUs[at].Carted[0].Time > g.SKUs[at].LastBought {
 			n++
 		}
@@ -201,6 +201,24 @@ func (s *SKU) inCart() (units int64) {
 	}
 	return units
 }
+
+// dateCartLines sets LastAdded in the interests that are in the cart. The interests must have been ranked from g.
+func (g *Goods) dateCartLines(interests []event.Interest) {
+	for i := range interests {
+		x := &interests[i]
+		if x.InCart == 0 {
+			continue
+		}
+		at, _ := slices.BinarySearchFunc(g.SKUs, x.SKU, compareSKU)
+		for _, change := range g.SKUs[at].Carted {
+			if change.Units > 0 {
+				x.LastAdded = change.Time
+			}
+		}
+	}
+}
+
+func compareSKU(s SKU, sku string) int { return strings.Compare(s.SKU, sku) }
 
 // interestScore returns the decayed strength of interest.
 func (s *SKU) interestScore(now state.Time) int64 {

@@ -75,7 +75,7 @@ func (h *History) UnpackWithGoods(stored PackedGoods, r *ValueRules) *PartialPro
 
 // IsActivity reports whether a fact belongs in the timeline. Others have no goods either.
 func IsActivity(f *event.Fact) bool {
-	return f.Kind != event.FactDescribed && f.Kind != event.FactUnnamed
+	return f.Kind != event.FactDescribed && f.Kind != event.FactUnnamed && f.Kind != event.FactTimezoneReported
 }
 
 // Workspace is the memory in which histories are unpacked and packed. The zero value is ready.

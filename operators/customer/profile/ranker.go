@@ -127,6 +127,9 @@ func (r *Ranker) Rank(p *event.CustomerProfile, scratch *any) {
 	var top [maxKindsSKUs]rankedEntry
 	p.Interests = topInterests(all.SKUs, top[:0], func(s *SKU) int64 { return s.interestScore(r.now) })
 	p.Bought = topInterests(all.SKUs, top[:0:event.MaxInterests], func(s *SKU) int64 { return int64(s.LastBought) })
+	if r.level >= feature.StyleInterest {
+		all.dateCartLines(p.Interests)
+	}
 	p.Brands, p.Tastes = topBrands(b.brands), tastesOf(all.Categories)
 	if r.level >= feature.KeptInterests {
 		p.Earlier = all.listUnlisted(p.Bought)
