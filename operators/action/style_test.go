@@ -164,6 +164,14 @@ func TestStyleCodeOfTwoBrands(t *testing.T) {
 	}
 }
 
+func TestStyleClickedWithAnUnknownBrandIsNotSoldOut(t *testing.T) {
+	runInShops(t, func(_ *testing.T, s *webShop) {
+		s.count("halda-M", "harbour", 4)
+		s.click("product.viewed", event.Click{SKU: "oxford", Brand: "halda outlet"})
+		s.expectMessages(s.enterStore(), "looked at Shirt (oxford)")
+	})
+}
+
 func TestStyleFromBeforeTheUpgrade(t *testing.T) {
 	s := newWebShop(t, feature.StyleInterest-1, 1)
 	s.addShirt("halda", "S", "M")

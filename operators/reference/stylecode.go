@@ -29,8 +29,8 @@ func (k Catalogue) HasStyles(r operators.Reader) bool {
 }
 
 // FindStyle returns the first variant of the style that an event names in place of an SKU, or nil if the code is no
-// style's. brand is the event's, and may be empty. isAmbiguous is true if several brands use the code, and the event
-// has none of these brands.
+// style's. brand is the event's, and may be empty. isAmbiguous is true if the code is a style's, but the brand
+// does not tell whose: the event has another brand, or it has none and several brands use the code.
 //
 // A style may have a product record of its own, as a web shop's parent product does. That record has no variant, and
 // no other style.
@@ -57,7 +57,7 @@ func (k Catalogue) FindStyle(r operators.Reader, code, brand string) (first *eve
 			return p, false
 		}
 	}
-	return nil, isShared && parent == nil
+	return nil, some != nil && parent == nil
 }
 
 // findByCode returns a product whose style has a code, or nil. isShared is true if another brand uses the code too.
