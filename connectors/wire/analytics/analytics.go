@@ -2,6 +2,7 @@ package analytics
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 
 	"anabranch.dev/connectors/wire"
@@ -24,7 +25,7 @@ type analyticsCall struct {
 	linksItself bool
 
 	userAgent string
-	isFromApp bool // or from a server: not from a tracker in a web page
+	origin    callOrigin // set only if there is a user agent
 
 	id, source, time             string
 	times                        callTimes // from which time is found
@@ -42,6 +43,15 @@ type analyticsEvent struct {
 	eventType string // ours; "" if it is of no use here
 	why       string // it is of no use, if that needs saying
 }
+
+// callOrigin is the kind of tracker that has sent a call.
+type callOrigin int
+
+const (
+	originUnknown callOrigin = iota
+	originWeb
+	originApp // or a server
+)
 
 type rawIdentifier struct{ typ, value string }
 
@@ -65,12 +75,16 @@ func (c *analyticsCall) readAsLanding() {
 	}
 }
 
-// isFromCrawler does not take an app's or a server's HTTP library for a crawler.
+// isFromCrawler errs towards people: crawlers run no app, and do not log in.
 func (c *analyticsCall) isFromCrawler() bool {
-	if c.isFromApp {
-		return crawler.IsListedWebCrawler(c.userAgent)
+	isAccount := func(id rawIdentifier) bool { return id.typ == "account" && id.value != "" }
+	switch {
+	case c.origin == originApp, slices.ContainsFunc(c.identifiers, isAccount):
+		return false
+	case c.origin == originWeb:
+		return crawler.IsCrawlerOnWeb(c.userAgent)
 	}
-	return crawler.IsListed(c.userAgent)
+	return crawler.IsDeclaredCrawler(c.userAgent)
 }
 
 // decodeCall returns a call's first event, and adds the others as its siblings.
@@ -80,7 +94,7 @@ func decodeCall(r wire.Record, call *analyticsCall) operators.Event {
 	}
 	call.id, call.time = cmp.Or(call.id, string(r.HeaderID())), call.times.findEventTime(arrivalTime(r))
 	switch {
-	case call.isFromCrawler() && r.HasLevel(feature.EarnedValue):
+	case call.userAgent != "" && r.HasLevel(feature.EarnedValue) && call.isFromCrawler():
 		return ignoreCall(r, call, "its user agent is a known crawler")
 	case call.unreadable != "":
 		return rejectCall(r, call, wire.CodeMalformedJSON, call.unreadable)

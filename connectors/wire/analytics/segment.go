@@ -103,7 +103,9 @@ func readSegment(root document.Loose) *analyticsCall {
 		c.channel = channel
 	}
 	c.userAgent = context.FindText("userAgent")
-	c.isFromApp = c.userAgent != "" && isSegmentApp(root, context)
+	if c.userAgent != "" {
+		c.origin = findSegmentOrigin(root, context)
+	}
 	if name == segmentTrack {
 		c.sentName = root.FindText("event")
 		c.analyticsEvent = cmp.Or(segmentEvents[document.FoldName(c.sentName)], c.analyticsEvent)
@@ -117,17 +119,21 @@ func readSegment(root document.Loose) *analyticsCall {
 	return c
 }
 
-// isSegmentApp reports whether a call comes from an app or a server. RudderStack says so in the channel. Segment often
-// only names its library.
-func isSegmentApp(root, context document.Loose) bool {
+// findSegmentOrigin reads the channel, which RudderStack sets. Segment often only names its library.
+func findSegmentOrigin(root, context document.Loose) callOrigin {
 	switch root.FindText("channel") {
 	case "web", "browser":
-		return false
+		return originWeb
 	case "mobile", "app", "server":
-		return true
+		return originApp
 	}
-	library := context.FindMember("library").FindText("name")
-	return library != "" && library != "analytics.js"
+	switch context.FindMember("library").FindText("name") {
+	case "":
+		return originUnknown
+	case "analytics.js":
+		return originWeb
+	}
+	return originApp
 }
 
 // segmentCampaign reads context.campaign, which the browser's library fills from the page's address, or else that

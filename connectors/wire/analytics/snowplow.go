@@ -90,6 +90,16 @@ func isSnowplow(root document.Loose) bool {
 		root.FindMember("collector_tstamp", "derived_tstamp", "event_vendor", "domain_userid").IsPresent()
 }
 
+func findSnowplowOrigin(root document.Loose) callOrigin {
+	switch root.FindText("platform", "p") {
+	case "":
+		return originUnknown
+	case "web":
+		return originWeb
+	}
+	return originApp
+}
+
 func readSnowplow(root document.Loose) *analyticsCall {
 	entities, unreadable := readSnowplowEntities(root)
 	user, app := entities.findFirst(snowplowShop+"user"), entities.findFirst(snowplowCore+"clientsession")
@@ -112,7 +122,9 @@ func readSnowplow(root document.Loose) *analyticsCall {
 		},
 	}
 	c.userAgent = root.FindText("useragent", "ua")
-	c.isFromApp = c.userAgent != "" && cmp.Or(root.FindText("platform", "p"), "web") != "web"
+	if c.userAgent != "" {
+		c.origin = findSnowplowOrigin(root)
+	}
 	// Snowplow has no identify call. After a login, every event names the user.
 	c.linksUser = account != "" || user.FindText("email") != ""
 	c.utm = cmp.Or(wire.NewUTM(root.FindText("mkt_campaign"), root.FindText("mkt_source"), root.FindText("mkt_medium")), wire.ReadUTM(c.url))

@@ -8,6 +8,7 @@ package crawler
 import (
 	_ "embed"
 	"hash/maphash"
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -25,7 +26,10 @@ var (
 // loadMatcher compiles the list at its first use, so that only those who send user agents pay for it.
 var loadMatcher = sync.OnceValue(func() *matcher { return newMatcher(crawlerPatterns, exclusionPatterns) })
 
-// No limit: the user agents of browsers and of listed crawlers are far shorter.
+// maxAgentBytes bounds the work for one event. The user agents of browsers are far shorter.
+//
+// Limit (events): Bytes of the user agent in an anonymous analytics event from a web tracker.
+// Beyond (refusal): The event is ignored, like a crawler's.
 const maxAgentBytes = 1024
 
 // verdicts caches results, because few user agents make most requests. A slot holds the hash of a user agent, with the
@@ -38,10 +42,9 @@ var (
 // IsListed reports whether a user agent is on the list. The list includes HTTP libraries, such as curl. It is safe for
 // concurrent use.
 func IsListed(agent string) bool {
-	if agent == "" {
+	if agent == "" || len(agent) > maxAgentBytes {
 		return false
 	}
-	agent = agent[:min(len(agent), maxAgentBytes)]
 	hash := maphash.String(seed, agent)
 	slot := &verdicts[hash>>1%uint64(len(verdicts))]
 	if cached := slot.Load(); cached|1 == hash|1 {
@@ -55,17 +58,38 @@ func IsListed(agent string) bool {
 	return false
 }
 
-// IsListedWebCrawler is [IsListed] without plain HTTP libraries, which a shop's own apps and servers use too. Unlike a
-// library, a crawler poses as a browser, links to a page about itself, or calls itself a crawler.
-func IsListedWebCrawler(agent string) bool {
+// The list also matches parts of words, such as "bot" in "Talbots", and the names of apps that embed a browser, such as
+// "WhatsApp". So being listed is not always enough.
+var (
+	// crawlerWords are what a crawler calls itself.
+	crawlerWords = compileLazily(`(?i)bot([^a-z]|$)|crawler|spider|headless`)
+	// automationSigns are what a program adds to a browser's user agent, and an app does not: an address for
+	// complaints, or the name of a tool that renders pages.
+	automationSigns = compileLazily(`(?i)compatible;|://|@|google-|-google|lighthouse|phantomjs|gtmetrix|pingdom|` +
+		`ptst/|synthetic|preview|prerender`)
+)
+
+func compileLazily(pattern string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
+}
+
+// IsDeclaredCrawler reports whether a user agent is listed, and also says that it is a program's. An HTTP library is no
+// declared crawler.
+func IsDeclaredCrawler(agent string) bool {
 	if !IsListed(agent) {
 		return false
 	}
-	agent = strings.ToLower(agent)
-	for _, sign := range [...]string{"mozilla/", "://", "bot", "crawl", "spider"} {
-		if strings.Contains(agent, sign) {
-			return true
-		}
-	}
-	return false
+	return crawlerWords().MatchString(agent) || isLikeBrowser(agent) && automationSigns().MatchString(agent)
 }
+
+// IsCrawlerOnWeb is [IsDeclaredCrawler] for a request that should come from a browser. There, every listed user agent
+// that is neither a browser's nor an app's is a crawler too.
+func IsCrawlerOnWeb(agent string) bool {
+	if !IsListed(agent) {
+		return len(agent) > maxAgentBytes
+	}
+	isApp := strings.Contains(agent, "CFNetwork/") || strings.Contains(agent, "Dalvik/")
+	return !isApp && !isLikeBrowser(agent) || IsDeclaredCrawler(agent)
+}
+
+func isLikeBrowser(agent string) bool { return strings.Contains(agent, "Mozilla/") }
