@@ -47,7 +47,7 @@ type valuer struct {
 }
 
 // valueCustomer values a customer as of the watermark, and schedules the next check. The result is valid
-// until the next valuation. legacy is nil unless the customer has a tier from before feature.EarnedValue.
+// until the next valuation. legacy is nil unless the upgrade to feature.EarnedValue can explain a change of tier.
 func (vl *valuer) valueCustomer(id string, list []resident,
 	fold *profile.PartialProfile) (s *profile.Inactivity, legacy *event.CustomerValue) {
 	newest := fold.Newest
@@ -85,7 +85,7 @@ func (vl *valuer) valueCustomer(id string, list []resident,
 	if check != before {
 		vl.storeCheck(id, &check)
 	}
-	if i >= 0 && vl.hasLegacyTier(&list[i].Member) {
+	if i >= 0 && (vl.hasLegacyTier(&list[i].Member) || vl.mayGainByUpgrade(&list[i].Member, s.Value.Tier, fold)) {
 		legacy = vl.valueByLegacyRules(id, fold, tier, now)
 	}
 	return s, legacy

@@ -123,3 +123,33 @@ func TestRealLossesTriggerAfterUpgrade(t *testing.T) {
 	returner.sendFact("return.received", 9_000)
 	returner.expectTier("a refund", "basic", event.ReasonTierLost)
 }
+
+// The former rules take a refund off the newest spending even if no purchase explains it. The newest rules do not.
+func TestUpgradeTriggersNoGainedTier(t *testing.T) {
+	s := newUpgradedShopper(t)
+	s.sendFact("sale.completed", 1_400)
+	s.sendFact("return.received", 3_000)
+	s.upgrade("basic")
+	s.sendFact("product.viewed", 0)
+	s.expectTier("the next click", "silver")
+	s.sendFact("sale.completed", 9_000)
+	s.expectTier("a purchase", "gold", event.ReasonTierGained)
+}
+
+func TestUpgradeRewardsNoRefundsWithFees(t *testing.T) {
+	s := newUpgradedShopper(t)
+	s.sendFact("sale.completed", 1_000)
+	for range 6 {
+		for _, price := range []state.Decimal{60, 75} {
+			s.waitDays(2)
+			s.sendFact("sale.completed", price)
+			s.waitDays(1)
+			s.sendFact("return.received", price-1)
+		}
+	}
+	s.upgrade("gold")
+	s.sendFact("product.viewed", 0)
+	if s.tier != "basic" || slices.ContainsFunc(s.reasons, func(reason string) bool { return reason != "" }) {
+		t.Errorf("tier %s, triggers %q; want basic, and none about the tier", s.tier, s.reasons)
+	}
+}

@@ -80,7 +80,7 @@ func (cv *currencyConverter) convertFact(key string, f *event.Fact) *event.Fact 
 // reportCurrency sends what the alert about mixed currencies needs to know, unless that is known already.
 func (cv *currencyConverter) reportCurrency(currency string) {
 	used := reference.CurrencyUsed{Currency: currency, HasHomeCurrency: cv.policies.value.Currency != ""}
-	if cv.unconverted.Get(cv.r, reference.CurrenciesKey).IsChangedBy(used) {
+	if cv.unconverted.Get(cv.r, reference.CurrenciesKey).IsChangedBy(used, cv.c.LogTime()) {
 		cv.currencyUsed.Emit(cv.c, reference.CurrenciesKey, new(used))
 	}
 }

@@ -132,4 +132,11 @@ func TestMixedCurrenciesRaiseAnAlert(t *testing.T) {
 	setHome("")
 	sell("EUR")
 	sell("IDR", "mixed_currencies[EUR IDR]")
+	for range 20 { // both are in use, so neither expires
+		sell("EUR IDR")
+	}
+	for range 20 {
+		sell("EUR")
+	}
+	sell("IDR", "mixed_currencies[EUR IDR]") // it has expired, so it is news
 }

@@ -19,8 +19,9 @@ import (
 // Worth fades between changes of tier and stage too, in answers and in what is published.
 func TestWorthFadesWhoeverLooks(t *testing.T) {
 	mail := event.Identifier{Type: "email", Value: "e1"}
-	sale := &event.ActivityRecorded{Identifiers: []event.Identifier{mail}, Fact: event.Fact{Kind: "sale.completed", Time: start, ID: "1", SKU: "A"}}
-	for days, want := range map[state.Time]state.Decimal{90: 35_000_000, 180: 17_500_000, 270: 8_750_000} {
+	sale := &event.ActivityRecorded{Identifiers: []event.Identifier{mail},
+		Fact: event.Fact{Kind: "sale.completed", Time: start, ID: "1", SKU: "A", Amount: 20 * state.One}}
+	for days, want := range map[state.Time]state.Decimal{90: 35_507_761, 180: 17_753_880, 270: 8_876_940} {
 		v := live(t, 1, []happening{{typ: "person.told", time: start, id: "1", e: sale}}, []state.Time{0}, days+1) // log time stops as the last day begins
 		if got := v.Profile.Value.Terms.Behaviour; got != want {
 			t.Errorf("after %d days a purchase is worth %s; want %s", int(days), got, want)

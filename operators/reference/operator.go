@@ -68,10 +68,12 @@ type Operator struct {
 	codeCheck   operators.Timer              `name:"code_check" call:"checkCode"`
 
 	// Purchases in several currencies without a home currency; see currency.go.
-	CurrencyUsed  operators.In[CurrencyUsed]                   `name:"currency.used" call:"noteCurrency" since:"feature.EarnedValue" shared:"true"`
-	Unconverted   operators.Publication[UnconvertedCurrencies] `name:"unconverted_currencies" since:"feature.EarnedValue"`
-	currencies    operators.Table[UnconvertedCurrencies]       `name:"currencies" rows:"1"`
-	currencyCheck operators.Timer                              `name:"currency_check" call:"checkCurrencies"`
+	Used operators.In[CurrencyUsed] `name:"currency.used" call:"noteCurrency" since:"feature.EarnedValue" shared:"true"`
+
+	Unconverted operators.Publication[UnconvertedCurrencies] `name:"unconverted_currencies" since:"feature.EarnedValue"`
+
+	currencies    operators.Table[UnconvertedCurrencies] `name:"currencies" rows:"1"`
+	currencyCheck operators.Timer                        `name:"currency_check" call:"checkCurrencies"`
 
 	surveyCheck operators.Timer `name:"survey_check" call:"checkSurvey"`
 

@@ -102,8 +102,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Claimed.Since = feature.SharedGTINs
 	o.earlyClaims = operators.Keeps[EarlyClaims](d, "early_claims", operators.MaxRows(1), operators.Lifetime(state.Day))
 	o.codeCheck = operators.OnTimer(d, "code_check", operators.LogClock, o.checkCode)
-	o.CurrencyUsed = operators.On(d, "currency.used", o.noteCurrency)
-	o.CurrencyUsed.Since = feature.EarnedValue
+	o.Used = operators.On(d, "currency.used", o.noteCurrency)
+	o.Used.Since = feature.EarnedValue
 	o.Unconverted = operators.Publishes[UnconvertedCurrencies](d, "unconverted_currencies")
 	o.Unconverted.Since = feature.EarnedValue
 	o.currencies = operators.Keeps[UnconvertedCurrencies](d, "currencies", operators.MaxRows(1))
@@ -123,7 +123,7 @@ type OperatorShared struct {
 	Gates           operators.Publication[Gate]
 	RateMissing     operators.In[event.ExchangeRateMissing]
 	AlertRegistered operators.Out[event.AlertRegistered]
-	CurrencyUsed    operators.In[CurrencyUsed]
+	Used            operators.In[CurrencyUsed]
 	Described       operators.Out[event.ProductDescribed]
 	DeletionChanged operators.Out[DeletionChanged]
 }
@@ -134,7 +134,7 @@ func OperatorSharedOf(o *Operator) OperatorShared {
 		o.Gates,
 		o.RateMissing,
 		o.AlertRegistered,
-		o.CurrencyUsed,
+		o.Used,
 		o.Described,
 		o.DeletionChanged,
 	}
@@ -170,11 +170,24 @@ func (x *CurrencyUsed) Visit(v state.Visitor) {
 
 func (x *UnconvertedCurrencies) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Strings(e, x.Currencies))
+		e.End(e.Fields(1).Structs(e, len(x.Currencies), func(i int) state.Visitable { return &x.Currencies[i] }))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(5).AddStrings(x.Currencies)
+		b.Add(5).AddStructs(len(x.Currencies), func(i int) state.Visitable { return &x.Currencies[i] })
 	} else {
-		state.VisitStrings(v, "currencies", &x.Currencies)
+		state.VisitStructs(v, "currencies", &x.Currencies)
+	}
+}
+
+func (x *ReportedCurrency) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Currency).Int(int64(x.Reported)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Currency).Int((*int64)(&x.Reported))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Currency))
+	} else {
+		v.String("currency", &x.Currency)
+		v.Time("reported", &x.Reported)
 	}
 }
 

@@ -143,7 +143,7 @@ func (c *Conversions) LacksRates() bool {
 // HoldAmounts makes the entry keep a fact's amounts until their rate comes.
 func (d *DayConversion) HoldAmounts(f *event.Fact, r *ValueRules) {
 	unconverted := &r.delta
-	unconverted.setToFact(f)
+	unconverted.setToFact(f, r.level)
 	d.Spent, d.Returned, d.Refunded = unconverted.Spent, unconverted.Returned, unconverted.FirstRefund
 }
 
@@ -154,7 +154,11 @@ func (d *DayConversion) ReleaseAmounts(level uint8, p, late *PartialProfile) {
 	if level < feature.WideSums {
 		most = event.MaxAmount
 	}
-	late.mergePartial(d.takeAmounts(p, most))
+	amounts := d.takeAmounts(p, most)
+	if level >= feature.EarnedValue && len(amounts.Weeks) > 0 && amounts.Weeks[0].Exchanged != 0 {
+		amounts.Weeks[0].ExchangeDays = 1 << (d.Day % daysPerWeek) // the facts have added their units already
+	}
+	late.mergePartial(amounts)
 }
 
 // takeAmounts empties the entry, and returns its converted amounts as a partial that fits the days and brands of p.

@@ -2,6 +2,7 @@ package profile
 
 import (
 	"math"
+	"slices"
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/fixed"
@@ -27,10 +28,14 @@ func computeCeilings(p *event.ValuePolicy) engagementCeilings {
 	if len(p.Tiers) < 2 { // everybody has the only tier
 		return ceilings
 	}
-	// Half of the top threshold leaves the other half to purchases. A wide slack lowers the ceiling further, because
-	// engagement could otherwise keep a tier whose purchases were refunded.
-	top := p.Tiers[len(p.Tiers)-1].From
-	highestIndex := min(top/2, top-mulDecimal(top, p.TierSlack)-1)
+	// Half of the top threshold leaves the other half to purchases. The ceiling is also below the index at which a tier
+	// with entitlements is lost, because engagement could otherwise keep a tier whose purchases were refunded.
+	protected := &p.Tiers[len(p.Tiers)-1]
+	highestIndex := protected.From / 2
+	if i := slices.IndexFunc(p.Tiers[1:], func(t event.ValueTier) bool { return len(t.Entitlements) > 0 }); i >= 0 {
+		protected = &p.Tiers[1+i]
+	}
+	highestIndex = min(highestIndex, protected.From-mulDecimal(protected.From, p.TierSlack)-1)
 	highestFactor := state.Decimal(1)
 	for _, f := range p.ChannelFactors {
 		highestFactor = max(highestFactor, f.Factor)
@@ -68,5 +73,5 @@ func (r *ValueRules) computeBehaviour(p *PartialProfile, today int64) state.Deci
 	if limited := diminishWorth(engaged, r.ceilings.total); limited < engaged {
 		both = saturatingAdd(limited, spent)
 	}
-	return saturatingAdd(both, r.sumPurchaseDays(p, today))
+	return saturatingAdd(both, r.sumPaidDays(p, today))
 }

@@ -36,8 +36,8 @@ func TestEachShareAddsLess(t *testing.T) {
 	}
 }
 
-// No policy lets two years of engagement in all channels earn the top tier, or keep it.
-func TestEngagementAloneEarnsNoTopTier(t *testing.T) {
+// No policy lets two years of engagement in all channels earn or keep the top tier, or a tier with entitlements.
+func TestEngagementAloneEarnsNoEntitlements(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		draw := func(name string, least, most state.Decimal) state.Decimal {
 			return state.Decimal(rapid.Int64Range(int64(least), int64(most)).Draw(t, name))
@@ -45,6 +45,10 @@ func TestEngagementAloneEarnsNoTopTier(t *testing.T) {
 		p := policy.Default(policy.NameValue)
 		v := p.Value
 		v.Tiers = []event.ValueTier{{Tier: "basic"}, {Tier: "gold", From: draw("from", 1, 100_000*state.One)}}
+		if rapid.Bool().Draw(t, "entitled") {
+			v.Tiers[1].Entitlements = []string{"free_shipping"}
+			v.Tiers = append(v.Tiers, event.ValueTier{Tier: "platinum", From: 10 * v.Tiers[1].From})
+		}
 		v.TierSlack, v.HalfLifeDays = draw("slack", 0, state.One-1), int64(draw("half-life", 1, 730))
 		v.Worth.Seen, v.Worth.Tried = draw("seen", 0, 1_000*state.One), draw("tried", 0, 90_000_000*state.One)
 		v.ChannelFactors[0].Factor = draw("factor", 1, state.One)
@@ -65,8 +69,8 @@ func TestEngagementAloneEarnsNoTopTier(t *testing.T) {
 		}
 		value := valueOn(0, r, busy)
 		profile.AssignTier(&value, "gold", r)
-		if value.Tier == "gold" {
-			t.Fatalf("engagement keeps the top tier with an index of %s", value.Index)
+		if value.Tier != "basic" {
+			t.Fatalf("engagement keeps %s with an index of %s", value.Tier, value.Index)
 		}
 	})
 }

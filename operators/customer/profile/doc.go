@@ -15,8 +15,8 @@
 //     anonymous.go and timezone.go. conversion.go has amounts in other currencies.
 //   - How partials add up: partial.go and list.go; total.go for a customer with very many.
 //   - What a full list keeps: keep.go, and earlier.go for the purchases that it has dropped.
-//   - Value, tier and stages: value.go, with diminishing.go, forecast.go and decay.go. inactivity.go follows them
-//     through time, and past.go back in it. tillrefund.go finds the purchase of a refund that names none.
+//   - Value, tier and stages: value.go, with diminishing.go, netspend.go, forecast.go and decay.go. inactivity.go
+//     follows them through time, and past.go back in it. tillrefund.go finds the purchase of a refund that names none.
 //   - Interests, brands and tastes: ranking.go, on demand through ranker.go. taste.go adds what their products share.
 //   - The stored form: history.go explains it. The layouts are in packer.go, packed.go and packed_fact.go.
 //     legacy.go has the form of earlier feature levels.

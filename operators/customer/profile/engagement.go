@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -61,7 +62,7 @@ func IsEngagement(f *event.Fact) bool {
 }
 
 // setToFact makes p the partial of a single fact without its goods, ready to be merged. It reuses p's lists.
-func (p *PartialProfile) setToFact(f *event.Fact) {
+func (p *PartialProfile) setToFact(f *event.Fact, level uint8) {
 	p.clear()
 	p.Newest = max(f.Time, f.Until)
 	switch {
@@ -91,12 +92,12 @@ func (p *PartialProfile) setToFact(f *event.Fact) {
 		return
 	}
 	for item := range f.Goods {
-		p.addItem(f, &item, d)
+		p.addItem(f, &item, d, level)
 	}
 }
 
 // addItem adds the engagement and spending for one item of the fact.
-func (p *PartialProfile) addItem(f *event.Fact, item *event.FactItem, d engagement) {
+func (p *PartialProfile) addItem(f *event.Fact, item *event.FactItem, d engagement, level uint8) {
 	amount := min(state.Decimal(saturatingAbs(int64(item.Amount))), maxAmount)
 	spent := state.Decimal(0)
 	switch {
@@ -118,7 +119,7 @@ func (p *PartialProfile) addItem(f *event.Fact, item *event.FactItem, d engageme
 			p.Purchases = addEntry(p.Purchases, purchaseOf(f, item, amount))
 			p.Weeks = addEntry(p.Weeks, Week{Week: day / daysPerWeek, Refunded: amount})
 		} else if f.Receipt != "" {
-			p.Weeks = addEntry(p.Weeks, Week{Week: dayOf(f.Time) / daysPerWeek, Exchanged: amount})
+			p.Weeks = addEntry(p.Weeks, weekWithTillRefund(f, item, amount, level))
 		}
 	}
 	if d == noEngagement {
@@ -189,6 +190,9 @@ type Week struct {
 
 	// Exchanged is what receipts of that week have refunded for purchases that they do not name.
 	Exchanged state.Decimal `v:"exchanged" since:"feature.TillReceipts" rare:"true"`
+	// The units of those refunds, and a bitmap of their days, whose lowest bit is the week's first day.
+	ExchangedUnits int64 `v:"exchanged_units" since:"feature.EarnedValue" rare:"true"`
+	ExchangeDays   int64 `v:"exchange_days" since:"feature.EarnedValue" rare:"true"`
 }
 
 const daysPerWeek = 7
@@ -213,6 +217,16 @@ func weekWith(day int64, d engagement, spent state.Decimal) Week {
 	return w
 }
 
+// weekWithTillRefund returns a week with one refund that names no purchase.
+func weekWithTillRefund(f *event.Fact, item *event.FactItem, amount state.Decimal, level uint8) Week {
+	day := dayOf(f.Time)
+	w := Week{Week: day / daysPerWeek, Exchanged: amount}
+	if level >= feature.EarnedValue {
+		w.ExchangedUnits, w.ExchangeDays = countUnits(f, item), 1<<(day%daysPerWeek)
+	}
+	return w
+}
+
 func (w *Week) compareKey(o *Week) int { return cmp.Compare(w.Week, o.Week) }
 
 func (w *Week) mergeFrom(o *Week) {
@@ -224,7 +238,18 @@ func (w *Week) mergeFrom(o *Week) {
 	w.Recommended += o.Recommended
 	w.Spent = saturatingAdd(w.Spent, o.Spent)
 	w.Refunded = saturatingAdd(w.Refunded, o.Refunded)
-	w.Exchanged = saturatingAdd(w.Exchanged, o.Exchanged)
+	if o.Exchanged != 0 || o.ExchangeDays != 0 {
+		w.mergeExchanges(o)
+	}
+}
+
+func (w *Week) mergeExchanges(o *Week) {
+	days := w.ExchangeDays | o.ExchangeDays
+	if days != 0 && (w.hasLegacyRefunds() || o.hasLegacyRefunds()) {
+		days |= unknownExchangeDay
+	}
+	w.Exchanged, w.ExchangeDays = saturatingAdd(w.Exchanged, o.Exchanged), days
+	w.ExchangedUnits += o.ExchangedUnits
 }
 
 // trimWeeks keeps the last [WeeksKept] weeks, counted from the newest.

@@ -124,7 +124,7 @@ func (w *Workspace) AddFact(key string, h *History, f, counted *event.Fact, r *V
 		p.unpack(h.Partial)
 	}
 	p.packed = "" // after a panic below, p must not pass for any row
-	r.delta.setToFact(counted)
+	r.delta.setToFact(counted, r.level)
 	p.addWithoutGoods(&r.delta, r.level, &w.Forgotten)
 
 	partial := p.pack(w.packed[:0])

@@ -32,7 +32,7 @@ const (
 	// Limit (customers): Recent purchases that a refund can still remove from a customer profile, counted once per day
 	// and brand.
 	// Beyond (forgets profile_purchases): Refunding an older purchase lowers spending. Its purchase day still counts,
-	// unless all of that week's spending was refunded.
+	// unless all of that week's spending but a fee was refunded.
 	keptPurchases = 64
 	// Limit (customers): Service cases per profile.
 	// Beyond (forgets profile_cases): The oldest case is dropped. Open cases count as 90 days newer than they are, so

@@ -1,12 +1,15 @@
 package profile
 
 import (
+	"math/bits"
+	"slices"
+
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 )
 
-// Below feature.EarnedValue, every engagement adds its full worth. A refund that names no purchase lowers spending,
-// but leaves the purchase day in place.
+// Below feature.EarnedValue, every engagement and every purchase day adds its full worth. A refund that names no
+// purchase lowers spending, but leaves the purchase day in place.
 
 // LegacyRules returns the rules of the same policy below feature.EarnedValue. They share r's buffers.
 func (r *ValueRules) LegacyRules() *ValueRules {
@@ -29,4 +32,27 @@ func (r *ValueRules) computeLegacyBehaviour(p *PartialProfile, today int64) (all
 		all = saturatingAdd(all, r.applyDecay(r.weekWorth(w), today-(w.Week+1)*daysPerWeek+1))
 	}
 	return saturatingAdd(all, r.sumPurchaseDays(p, today))
+}
+
+// sumPurchaseDays returns the decayed worth of the days with a purchase.
+func (r *ValueRules) sumPurchaseDays(p *PartialProfile, today int64) (all state.Decimal) {
+	for _, d := range p.Days {
+		for set := d.Set; set != 0; set &= set - 1 {
+			all = saturatingAdd(all, r.applyDecay(r.Worth.Bought, today-d.From*64-int64(bits.TrailingZeros64(set))))
+		}
+	}
+	return all
+}
+
+// HasLegacyTillRefunds reports whether a fold has refunds from below feature.EarnedValue that name no purchase.
+func (p *PartialProfile) HasLegacyTillRefunds() bool {
+	return slices.ContainsFunc(p.Weeks, func(w Week) bool { return w.hasLegacyRefunds() })
+}
+
+// unknownExchangeDay is the bit of [Week.ExchangeDays] for a week that has refunds from before and after the upgrade.
+const unknownExchangeDay = 1 << daysPerWeek
+
+// hasLegacyRefunds reports whether [Week.Exchanged] includes refunds whose days and units were not recorded.
+func (w *Week) hasLegacyRefunds() bool {
+	return w.Exchanged != 0 && w.ExchangeDays == 0 || w.ExchangeDays&unknownExchangeDay != 0
 }

@@ -29,7 +29,8 @@ import (
 //
 // Few weeks have [Week.Exchanged], and rows of earlier levels have no place for it. A week that has it
 // stores Refunded with all bits inverted, and Exchanged as a tenth number. No refund is negative, so the
-// sign tells the two forms apart.
+// sign tells the two forms apart. In the same way, an inverted Exchanged is followed by ExchangedUnits and
+// ExchangeDays.
 //
 // Goods, [PackedGoods.Goods], are either no bytes or:
 //
@@ -82,10 +83,11 @@ func (p *PartialProfile) pack(b packer) packer {
 	b = b.addLength(len(p.Weeks))
 	for i := range p.Weeks {
 		x := &p.Weeks[i]
-		if x.Exchanged == 0 {
+		if x.Exchanged == 0 && x.ExchangeDays == 0 {
 			b = b.addNumbers(x.Week, x.Seen, x.Looked, x.Wanted, x.Visited, x.Tried, x.Recommended, int64(x.Spent), int64(x.Refunded))
 		} else { // a negative refund says that one more number follows
-			b = b.addNumbers(x.Week, x.Seen, x.Looked, x.Wanted, x.Visited, x.Tried, x.Recommended, int64(x.Spent), int64(^x.Refunded), int64(x.Exchanged))
+			b = b.addNumbers(x.Week, x.Seen, x.Looked, x.Wanted, x.Visited, x.Tried, x.Recommended)
+			b = x.packExchanges(b.addNumbers(int64(x.Spent), int64(^x.Refunded)))
 		}
 	}
 	b = b.addLength(len(p.Channels))
@@ -169,10 +171,10 @@ func (p *PartialProfile) unpack(packed string) {
 	p.Weeks = readList(u, p.Weeks)
 	for i := range p.Weeks {
 		u.readNumbers(n[:9])
-		p.Weeks[i] = Week{n[0], n[1], n[2], n[3], n[4], n[5], n[6], state.Decimal(n[7]), state.Decimal(n[8]), 0}
+		p.Weeks[i] = Week{n[0], n[1], n[2], n[3], n[4], n[5], n[6], state.Decimal(n[7]), state.Decimal(n[8]), 0, 0, 0}
 		if w := &p.Weeks[i]; w.Refunded < 0 {
-			u.readNumbers(n[:1])
-			w.Refunded, w.Exchanged = ^w.Refunded, state.Decimal(n[0])
+			w.Refunded = ^w.Refunded
+			w.unpackExchanges(u)
 		}
 	}
 	p.Channels = readList(u, p.Channels)
@@ -262,5 +264,22 @@ func (g *Goods) unpack(packed string) {
 	}
 	if u.hasMore() {
 		g.Earlier = []byte(u.readText())
+	}
+}
+
+func (w *Week) packExchanges(b packer) packer {
+	if w.ExchangeDays == 0 {
+		return b.addNumbers(int64(w.Exchanged))
+	}
+	return b.addNumbers(int64(^w.Exchanged), w.ExchangedUnits, w.ExchangeDays)
+}
+
+func (w *Week) unpackExchanges(u *unpacker) {
+	var n [2]int64
+	u.readNumbers(n[:1])
+	w.Exchanged = state.Decimal(n[0])
+	if w.Exchanged < 0 {
+		u.readNumbers(n[:])
+		w.Exchanged, w.ExchangedUnits, w.ExchangeDays = ^w.Exchanged, n[0], n[1]
 	}
 }

@@ -22,6 +22,7 @@ func TestPackedLayouts(t *testing.T) {
 		Weeks: []Week{
 			{Week: 1, Seen: 2, Looked: 3, Wanted: 4, Visited: 5, Tried: 6, Recommended: 7, Spent: 8, Refunded: 9},
 			{Week: 2, Refunded: 1, Exchanged: 3},
+			{Week: 3, Exchanged: 1, ExchangedUnits: 4, ExchangeDays: 5},
 		},
 		Channels:  []ChannelUse{{Channel: "c", Last: 8}},
 		Cases:     []Case{{Case: "d", Asked: 1, Resolved: 2}},
@@ -57,7 +58,8 @@ func TestPackedLayouts(t *testing.T) {
 			01 0161 01020301
 			01 0102
 			01 0162 0102030405
-			02 010203040506070809  0200000000000000 fffeffffffffffffff 03
+			03 010203040506070809  0200000000000000 fffeffffffffffffff 03
+			   0300000000000000 ffffffffffffffffff fffeffffffffffffff 0405
 			01 0163 01
 			01 0164 0102
 			01 0161 0162 0102`},

@@ -87,7 +87,7 @@ func (p *PartialProfile) AddFact(f *event.Fact, r *ValueRules) {
 
 // addToCopy is addWithoutGoods for a partial that shares its lists. It returns the fact's goods.
 func (p *PartialProfile) addToCopy(f *event.Fact, r *ValueRules) (g Goods) {
-	r.delta.setToFact(f)
+	r.delta.setToFact(f, r.level)
 	p.copyListsOf(&r.delta)
 	p.addWithoutGoods(&r.delta, r.level, new(Forgotten))
 	g.addFact(f, r.priceQuintiles(f))

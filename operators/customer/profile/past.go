@@ -74,7 +74,7 @@ func (p *Past) Begin(whole *PartialProfile, facts []event.Fact, r *ValueRules) {
 }
 
 func (p *Past) addFact(f *event.Fact) {
-	p.rules.delta.setToFact(f)
+	p.rules.delta.setToFact(f, p.rules.level)
 	p.addPartial(&p.rules.delta)
 }
 
@@ -172,6 +172,7 @@ func (w *Week) subtract(o *Week) Week {
 		Week: w.Week, Seen: max(0, w.Seen-o.Seen), Looked: max(0, w.Looked-o.Looked), Wanted: max(0, w.Wanted-o.Wanted),
 		Visited: max(0, w.Visited-o.Visited), Tried: max(0, w.Tried-o.Tried), Recommended: max(0, w.Recommended-o.Recommended),
 		Spent: findMissing(w.Spent, o.Spent), Refunded: findMissing(w.Refunded, o.Refunded), Exchanged: findMissing(w.Exchanged, o.Exchanged),
+		ExchangedUnits: max(0, w.ExchangedUnits-o.ExchangedUnits), ExchangeDays: w.ExchangeDays &^ o.ExchangeDays,
 	}
 }
 

@@ -59,12 +59,12 @@ func (p *PartialProfile) applyRefunds(r *ValueRules) *PartialProfile {
 	if p.Returned == 0 || r.level < feature.EarnedValue {
 		return p.dropRefunded()
 	}
-	return p.matchTillRefunds().dropRefundedWeeks().dropRefunded()
+	return p.matchTillRefunds(&r.scale).dropRefundedWeeks(&r.scale).dropRefunded()
 }
 
 // dropRefundedWeeks returns p without the days that are older than the kept purchases, in the weeks in which all their
-// spending was refunded. Otherwise a refunded purchase would count again once newer ones have displaced it.
-func (p *PartialProfile) dropRefundedWeeks() *PartialProfile {
+// spending but a fee was refunded. Otherwise a refunded purchase would count again once newer ones have displaced it.
+func (p *PartialProfile) dropRefundedWeeks(scale *spendScale) *PartialProfile {
 	if len(p.Purchases) == 0 {
 		return p
 	}
@@ -76,7 +76,7 @@ func (p *PartialProfile) dropRefundedWeeks() *PartialProfile {
 		}
 		from := p.Weeks[i].Week * daysPerWeek
 		spent, refunded := p.Weeks[i].sumUnlisted(p.findPurchases(from, daysPerWeek))
-		if refunded == 0 || findMissing(spent, refunded) > spent/100 {
+		if refunded == 0 || !scale.isFee(findMissing(spent, refunded), spent) {
 			continue
 		}
 		if rest == p {

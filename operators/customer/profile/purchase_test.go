@@ -53,6 +53,7 @@ func TestDiscountsAndExchanges(t *testing.T) {
 		{"a discount", []event.Fact{sale(0, 100, -20), sale(30, 50, -10)}, []event.Fact{sale(0, 80), sale(30, 40)}},
 		{"a discount that is cancelled", []event.Fact{cancelled, sale(0, 100, -20), sale(30, 50)}, []event.Fact{sale(0, 100), sale(30, 50)}},
 		{"a refund in a later week", []event.Fact{fact("return.received", 50, 30, -5), sale(0, 100), sale(30, 50)}, []event.Fact{sale(0, 100), sale(30, 25)}},
+		// One unit for 70 cannot be from the day on which 50 were spent.
 		{"a refund of more than the latest purchase", large, []event.Fact{sale(0, 30), sale(30, 50)}},
 	} {
 		if got, want := index(test.facts...), index(test.like...); got != want {

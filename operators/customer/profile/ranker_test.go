@@ -59,7 +59,7 @@ func TestRepackingKeepsEveryChange(t *testing.T) {
 	for i := range 1000 {
 		var p PartialProfile
 		p.unpack(packed)
-		delta.setToFact(drawFact(random, 1000*state.Day+state.Time(i/100+random.IntN(3))*state.Day))
+		delta.setToFact(drawFact(random, 1000*state.Day+state.Time(i/100+random.IntN(3))*state.Day), feature.Newest)
 		p.addWithoutGoods(&delta, feature.Newest, new(Forgotten))
 		plain.addWithoutGoods(&delta, feature.Newest, new(Forgotten))
 		if string(p.pack(nil)) != string(plain.pack(nil)) {

@@ -2,10 +2,10 @@ package profile
 
 import (
 	"cmp"
+	"math/bits"
 	"slices"
 	"sort"
 
-	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
@@ -14,7 +14,8 @@ import (
 // those purchases. It works on the fold, so the result depends neither on the order of arrival nor on which identifier
 // brought the refund.
 //
-// It compares the amounts of whole days, because amounts that were converted late are not known by brand.
+// It compares the amounts of whole days, because amounts that were converted late are not known by brand. A refund that
+// no purchases explain is of goods from before the customer's history, and undoes no purchase day.
 
 // lot is spending that a refund can be matched with: that of one purchase day, or that of a week's days which
 // [PartialProfile.Purchases] no longer lists.
@@ -24,7 +25,19 @@ type lot struct {
 	units     int64         // net of refunds that have named their purchase
 	paid      state.Decimal // likewise
 	left      state.Decimal // of paid, after the refunds that are matched so far
+
+	isExchange bool // a refund was paid on the lot's day
+	isFee      bool // the lot is so small beside that refund that it is the refund's fee
 }
+
+const (
+	// singleFeeDivisor gives the part of its price that a fee can take from the refund of a single unit.
+	singleFeeDivisor = 5
+	// rateChangeDivisor gives the part of a refund by which a changed exchange rate can lift it above the price.
+	rateChangeDivisor = 20
+	// leastAssumedUnits applies to a week whose refunds were added before their units were counted.
+	leastAssumedUnits = 2
+)
 
 // takeAmount refunds as much of an amount as the lot has left, and returns the rest of the amount.
 func (l *lot) takeAmount(amount state.Decimal) state.Decimal {
@@ -33,18 +46,17 @@ func (l *lot) takeAmount(amount state.Decimal) state.Decimal {
 	return amount - taken
 }
 
-// isRefunded reports whether the customer has kept none of the lot's goods. A refund can be a little less than the
-// price, because of a changed exchange rate. The refund of a single unit can also be reduced by a fee.
-func (l *lot) isRefunded() bool {
-	if l.units == 1 {
-		return l.left <= l.paid/5
+// isRefunded reports whether the customer has kept none of the lot's goods. A fee can reduce the refund.
+func (l *lot) isRefunded(scale *spendScale) bool {
+	if l.units == 1 && !l.isExchange && l.left <= l.paid/singleFeeDivisor {
+		return true
 	}
-	return l.left <= l.paid/100
+	return l.isFee || scale.isFee(l.left, l.paid)
 }
 
 // matchTillRefunds returns p with its refunds booked on the purchases that they most probably undo. It does not change
-// p. A refund beyond all spending up to its week lowers only the average spend.
-func (p *PartialProfile) matchTillRefunds() *PartialProfile {
+// p. A refund that no purchases explain lowers only the average spend.
+func (p *PartialProfile) matchTillRefunds(scale *spendScale) *PartialProfile {
 	if !slices.ContainsFunc(p.Weeks, func(w Week) bool { return w.Exchanged != 0 }) {
 		return p
 	}
@@ -55,13 +67,13 @@ func (p *PartialProfile) matchTillRefunds() *PartialProfile {
 	for i := range matched.Weeks {
 		w := &matched.Weeks[i]
 		if w.Exchanged != 0 {
-			matchRefund(lots[:findLot(lots, (w.Week+1)*daysPerWeek)], w)
+			matchWeek(lots, w, scale)
 			w.Exchanged = 0
 		}
 	}
 	for i := range lots {
-		if lots[i].left < lots[i].paid {
-			matched.bookRefund(&lots[i])
+		if l := &lots[i]; l.left < l.paid || l.isFee {
+			matched.bookRefund(l, scale)
 		}
 	}
 	return &matched
@@ -114,67 +126,68 @@ func findLot(lots []lot, day int64) int {
 	return sort.Search(len(lots), func(i int) bool { return lots[i].day >= day })
 }
 
-// matchRefund takes a week's refunds off the lots up to that week. It prefers the explanation that fits best:
-//
-//  1. A recent purchase of the same amount has come back.
-//  2. Some of the latest purchases add up to the amount, and have come back.
-//  3. A part of a larger recent purchase has come back.
-//  4. The latest purchases have come back, the largest first, and a part of the last one.
-func matchRefund(lots []lot, w *Week) {
-	amount := w.Exchanged
-	recent := lots[findLot(lots, w.Week*daysPerWeek-dayOf(event.BuyerRetention)):]
-	if same := findNewestLot(recent, func(l *lot) bool { return isSameAmount(l.left, amount) }); same != nil {
-		same.takeAmount(amount)
-		return
+// matchWeek takes a week's refunds off the lots up to the day of the last refund.
+func matchWeek(lots []lot, w *Week, scale *spendScale) {
+	from, days := w.Week*daysPerWeek, int64(daysPerWeek)
+	if !w.hasLegacyRefunds() {
+		days = int64(bits.Len64(uint64(w.ExchangeDays)))
 	}
-	latest := listLatestLots(lots, amount)
-	larger := findNewestLot(recent, func(l *lot) bool { return l.left > amount })
-	if larger != nil && !addsUpTo(latest, amount) {
-		larger.takeAmount(amount)
-		return
+	lots = lots[:findLot(lots, from+days)]
+	sameWeek, units := lots[findLot(lots, from):], w.ExchangedUnits
+	if units == 0 || w.hasLegacyRefunds() {
+		units += max(leastAssumedUnits, int64(len(sameWeek))+1) // one purchase can be from the week before
 	}
-	for _, l := range latest {
-		amount = l.takeAmount(amount)
+	rest := w.Exchanged
+	for _, l := range findRefundedLots(lots, w.Exchanged, units) {
+		rest = l.takeAmount(rest)
+	}
+	for i := range sameWeek {
+		if l := &sameWeek[i]; len(l.purchases) > 0 && w.ExchangeDays>>(l.day-from)&1 == 1 {
+			l.isExchange, l.isFee = true, scale.isFee(l.paid, w.Exchanged-rest)
+		}
 	}
 }
 
-func findNewestLot(lots []lot, matches func(*lot) bool) *lot {
+// findRefundedLots returns the lots that explain a refund, the largest first, or nil if none do. The explanation is the
+// newest lot of exactly that amount, or else as many of the latest lots as can have held the refunded units.
+func findRefundedLots(lots []lot, amount state.Decimal, units int64) []*lot {
 	for i := len(lots) - 1; i >= 0; i-- {
-		if lots[i].left > 0 && matches(&lots[i]) {
-			return &lots[i]
+		if l := &lots[i]; max(l.left, amount)-min(l.left, amount) < roundingError {
+			return []*lot{l}
 		}
 	}
-	return nil
-}
-
-// listLatestLots returns as many of the latest lots as cover an amount, the largest first.
-func listLatestLots(lots []lot, amount state.Decimal) (latest []*lot) {
-	for i := len(lots) - 1; i >= 0 && amount >= roundingError; i-- {
-		if lots[i].left > 0 {
-			latest = append(latest, &lots[i])
-			amount -= lots[i].left
-		}
+	latest, covered := listLatestLots(lots, amount, units)
+	if covered < amount-amount/rateChangeDivisor {
+		return nil
 	}
 	slices.SortStableFunc(latest, func(a, b *lot) int { return cmp.Compare(b.left, a.left) })
 	return latest
 }
 
-// addsUpTo reports whether the first few lots add up to exactly an amount.
-func addsUpTo(lots []*lot, amount state.Decimal) bool {
-	var sum state.Decimal
-	for _, l := range lots {
-		sum = saturatingAdd(sum, l.left)
-		if isSameAmount(sum, amount) {
-			return true
+// listLatestLots goes back until the lots cover an amount, and returns how much they cover. Each unit comes from one
+// lot, so ten small purchases do not cover the refund of one coat.
+func listLatestLots(lots []lot, amount state.Decimal, units int64) (latest []*lot, covered state.Decimal) {
+	var left, largestSum state.Decimal
+	var largest []state.Decimal // what was paid for the largest lots, one for each unit, in ascending order
+	for i := len(lots) - 1; i >= 0 && findMissing(amount, covered) != 0; i-- {
+		l := &lots[i]
+		if l.left == 0 {
+			continue
 		}
+		at, _ := slices.BinarySearch(largest, l.paid)
+		largest, largestSum = slices.Insert(largest, at, l.paid), saturatingAdd(largestSum, l.paid)
+		if int64(len(largest)) > units {
+			largestSum -= largest[0]
+			largest = slices.Delete(largest, 0, 1)
+		}
+		latest, left = append(latest, l), saturatingAdd(left, l.left)
+		covered = min(left, largestSum)
 	}
-	return false
+	return latest, covered
 }
 
-func isSameAmount(a, b state.Decimal) bool { return max(a, b)-min(a, b) < roundingError }
-
 // bookRefund records in place what was matched with a lot. [PartialProfile.Returned] includes it already.
-func (p *PartialProfile) bookRefund(l *lot) {
+func (p *PartialProfile) bookRefund(l *lot, scale *spendScale) {
 	amount := l.paid - l.left
 	p.Weeks = addEntry(p.Weeks, Week{Week: l.day / daysPerWeek, Refunded: amount})
 	if len(l.purchases) == 0 {
@@ -183,7 +196,7 @@ func (p *PartialProfile) bookRefund(l *lot) {
 	refund := PartialProfile{FirstRefundDay: state.Time(l.day) * state.Day, FirstRefund: amount}
 	p.FirstRefundDay, p.FirstRefund = firstRefund(p, &refund)
 	l.purchases[0].mergeFrom(&Purchase{Refunded: amount})
-	if l.isRefunded() {
+	if l.isRefunded(scale) {
 		for i := range l.purchases {
 			l.purchases[i].Units, l.purchases[i].packed = 0, ""
 		}

@@ -1,7 +1,6 @@
 package profile
 
 import (
-	"math/bits"
 	"slices"
 
 	"anabranch.dev/internal/lib/feature"
@@ -20,6 +19,7 @@ type ValueRules struct {
 	priced     map[string]int // index into Prices, by category
 	delta      PartialProfile // of the fact that is being added
 	ceilings   engagementCeilings
+	scale      spendScale
 
 	// The last lists of a valuation are shared with the next, unless they differ.
 	channels, channelBuf []string
@@ -30,6 +30,7 @@ type ValueRules struct {
 func NewValueRules(p *event.Policy) *ValueRules {
 	r := &ValueRules{policy: event.PolicyRef{Name: p.Name, Version: p.Version}, ValuePolicy: *p.Value, priced: map[string]int{},
 		level: feature.Newest, onlyDecays: onlyDecays(p.Value), ceilings: computeCeilings(p.Value),
+		scale: computeSpendScale(&p.Value.Spend),
 		// A week decays to nothing before the first day on which it can be dropped.
 		decayByAge: make([]uint64, (WeeksKept-1)*daysPerWeek+1)}
 	for i := range r.Prices {
@@ -78,6 +79,9 @@ func (r *ValueRules) valueIndex(p *PartialProfile, now state.Time) (index state.
 		t.Alive = probabilityAlive(&r.Purchases, h)
 		t.Purchases = mulDecimal(t.Alive, forecastPurchases(&r.Purchases, h))
 		t.Spend = forecastSpend(&r.Spend, h)
+		if r.level >= feature.EarnedValue {
+			t.Spend = r.scale.limitExpectedSpend(t.Spend, p)
+		}
 		t.Expected = mulDecimal(t.Purchases, t.Spend)
 	}
 	return mulDecimal(t.ChannelFactor, saturatingAdd(t.Behaviour, t.Expected)), t
@@ -92,16 +96,6 @@ func shareList[T comparable](last *[]T, list []T) []T {
 		*last = append(make([]T, 0, len(list)), list...)
 	}
 	return *last
-}
-
-// sumPurchaseDays returns the decayed worth of the days with a purchase.
-func (r *ValueRules) sumPurchaseDays(p *PartialProfile, today int64) (all state.Decimal) {
-	for _, d := range p.Days {
-		for set := d.Set; set != 0; set &= set - 1 {
-			all = saturatingAdd(all, r.applyDecay(r.Worth.Bought, today-d.From*64-int64(bits.TrailingZeros64(set))))
-		}
-	}
-	return all
 }
 
 // maxWeeklyEngagements caps each kind, far above what a person can do.

@@ -114,8 +114,11 @@ func (x *Points) Visit(v state.Visitor) {
 func (x *Week) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).Int(x.Week).Int(x.Seen).Int(x.Looked).Int(x.Wanted).Int(x.Visited).Int(x.Tried).Int(x.Recommended).Int(int64(x.Spent)).Int(int64(x.Refunded)))
-		if e.Level() >= feature.TillReceipts && (x.Exchanged != 0) {
+		if e.Level() >= feature.TillReceipts && (x.Exchanged != 0 || x.ExchangedUnits != 0 || x.ExchangeDays != 0) {
 			e.End(e.Fields(1).Int(int64(x.Exchanged)))
+		}
+		if e.Level() >= feature.EarnedValue && (x.ExchangedUnits != 0 || x.ExchangeDays != 0) {
+			e.End(e.Fields(2).Int(x.ExchangedUnits).Int(x.ExchangeDays))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).Int(&x.Week).Int(&x.Seen).Int(&x.Looked).Int(&x.Wanted).Int(&x.Visited).Int(&x.Tried).Int(&x.Recommended).Int((*int64)(&x.Spent)).
@@ -123,10 +126,16 @@ func (x *Week) Visit(v state.Visitor) {
 		if d.Level() >= feature.TillReceipts && d.VisitsRare(false) {
 			d.Fields(1).Int((*int64)(&x.Exchanged))
 		}
+		if d.Level() >= feature.EarnedValue && d.VisitsRare(false) {
+			d.Fields(2).Int(&x.ExchangedUnits).Int(&x.ExchangeDays)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(81)
-		if b.Level() >= feature.TillReceipts && (x.Exchanged != 0) {
+		if b.Level() >= feature.TillReceipts && (x.Exchanged != 0 || x.ExchangedUnits != 0 || x.ExchangeDays != 0) {
 			b.Add(9)
+		}
+		if b.Level() >= feature.EarnedValue && (x.ExchangedUnits != 0 || x.ExchangeDays != 0) {
+			b.Add(18)
 		}
 	} else {
 		v.Int("week", &x.Week)
@@ -138,8 +147,12 @@ func (x *Week) Visit(v state.Visitor) {
 		v.Int("recommended", &x.Recommended)
 		v.Decimal("spent", &x.Spent)
 		v.Decimal("undone", &x.Refunded)
-		if v.Level() >= feature.TillReceipts && state.VisitsRare(v, x.Exchanged != 0) {
+		if v.Level() >= feature.TillReceipts && state.VisitsRare(v, x.Exchanged != 0 || x.ExchangedUnits != 0 || x.ExchangeDays != 0) {
 			v.Decimal("exchanged", &x.Exchanged)
+		}
+		if v.Level() >= feature.EarnedValue && state.VisitsRare(v, x.ExchangedUnits != 0 || x.ExchangeDays != 0) {
+			v.Int("exchanged_units", &x.ExchangedUnits)
+			v.Int("exchange_days", &x.ExchangeDays)
 		}
 	}
 }

@@ -58,7 +58,7 @@ func (s *stages) connectIdentities(b *topology.Builder, master *masterdata.Featu
 	topology.Connect(b, s.walker.PassOn, s.walker.Begun, aside)
 	topology.Connect(b, s.walker.Review, s.customer.Walked, aside)
 	topology.Connect(b, s.customer.RateMissing, master.Reference.RateMissing, aside)
-	topology.Connect(b, s.customer.CurrencyUsed, master.Reference.CurrencyUsed, aside)
+	topology.Connect(b, s.customer.CurrencyUsed, master.Reference.Used, aside)
 
 	topology.Connect(b, s.interactions.Request, s.identifier.Requested, aside)
 	topology.Connect(b, s.customer.Credit.Refer, s.identifier.Requested, aside)

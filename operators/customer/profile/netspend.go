@@ -1,0 +1,109 @@
+package profile
+
+import (
+	"math/bits"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/fixed"
+	"anabranch.dev/state"
+)
+
+// A purchase day and the forecast have a worth of their own, whatever was paid. Net spend bounds both, so goods that
+// are free, or that come back, earn next to nothing. This holds even if a refund leaves the purchase day in place.
+
+// The typical spend of a purchase day is the mean of the policy's spend model. Amounts are compared with it, so that
+// the rules hold in any currency.
+const (
+	// smallBasketDivisor gives the part of the typical spend from which a purchase counts in full.
+	smallBasketDivisor = 10
+	// A fee is at most a tenth of the refunded amount, and at most half of the typical spend.
+	feeDivisor, largestFeeDivisor = 10, 2
+)
+
+// spendScale holds the amounts that tell a purchase from a token payment.
+type spendScale struct{ smallBasket, largestFee state.Decimal }
+
+func computeSpendScale(m *event.SpendModel) spendScale {
+	typical := forecastSpend(m, purchaseHistory{})
+	return spendScale{smallBasket: typical / smallBasketDivisor, largestFee: typical / largestFeeDivisor}
+}
+
+// isFee reports whether what a customer has paid in the end is small enough to be the fee for a refund.
+func (s *spendScale) isFee(paid, refunded state.Decimal) bool {
+	return paid <= min(refunded/feeDivisor, s.largestFee)
+}
+
+// limitWorth returns the part of a worth that a net spend earns. Below a small basket it falls with the square of the
+// spend, so that dividing an amount among more days earns less.
+func (s *spendScale) limitWorth(worth, net state.Decimal) state.Decimal {
+	if net >= s.smallBasket {
+		return worth
+	}
+	return fixed.MulDiv(fixed.MulDiv(worth, net, s.smallBasket), net, s.smallBasket)
+}
+
+// limitExpectedSpend keeps the model's prior from giving a typical spend to a customer who has paid next to nothing.
+func (s *spendScale) limitExpectedSpend(spend state.Decimal, p *PartialProfile) state.Decimal {
+	net := p.Spent - p.Returned
+	if net >= s.smallBasket {
+		return spend
+	}
+	// The totals include refunds of purchases that the profile never had. The weeks do not.
+	var recent state.Decimal
+	for i := range p.Weeks {
+		recent = saturatingAdd(recent, findMissing(p.Weeks[i].Spent, p.Weeks[i].Refunded))
+	}
+	return s.limitWorth(spend, max(net, recent))
+}
+
+// sumPaidDays returns the decayed worth of a reconciled fold's purchase days, each limited by its net spend.
+func (r *ValueRules) sumPaidDays(p *PartialProfile, today int64) (all state.Decimal) {
+	later, unlisted := p.Purchases, unlistedSpend{week: -1}
+	for _, d := range p.Days {
+		for set := d.Set; set != 0; set &= set - 1 {
+			day, net := d.From*64+int64(bits.TrailingZeros64(set)), state.Decimal(0)
+			for ; len(later) > 0 && later[0].Day <= day; later = later[1:] {
+				if later[0].Day == day {
+					net += later[0].Spent - later[0].Refunded
+				}
+			}
+			factor := r.findDecayFactor(today - day)
+			if factor != 0 && net < r.scale.smallBasket {
+				net = saturatingAdd(max(0, net), unlisted.findShare(p, day/daysPerWeek))
+			}
+			all = saturatingAdd(all, scaleWorth(r.scale.limitWorth(r.Worth.Bought, max(0, net)), factor))
+		}
+	}
+	return all
+}
+
+// unlistedSpend divides the net spend that [PartialProfile.Purchases] no longer lists among the purchase days of its
+// week that have no listed spend. It caches the last week's result.
+type unlistedSpend struct {
+	week  int64
+	share state.Decimal
+}
+
+// findShare takes a week that has a purchase day.
+func (u *unlistedSpend) findShare(p *PartialProfile, week int64) state.Decimal {
+	if week == u.week {
+		return u.share
+	}
+	*u = unlistedSpend{week: week}
+	i, isKept := findEntry(p.Weeks, &Week{Week: week})
+	if !isKept {
+		return 0
+	}
+	from, days := week*daysPerWeek, int64(0)
+	for j := range p.Days {
+		days += p.Days[j].countBetween(from, from+daysPerWeek)
+	}
+	listed, counted := p.findPurchases(from, daysPerWeek), int64(-1)
+	for j := range listed {
+		if x := &listed[j]; x.Spent > x.Refunded && x.Day != counted {
+			days, counted = days-1, x.Day
+		}
+	}
+	u.share = findMissing(p.Weeks[i].sumUnlisted(listed)) / state.Decimal(max(1, days))
+	return u.share
+}

@@ -1,0 +1,150 @@
+package profile_test
+
+import (
+	"slices"
+	"testing"
+
+	"anabranch.dev/operators/customer/profile"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+type factList = []event.Fact
+
+// repeatFacts returns the facts of n rounds, which begin so many days apart.
+func repeatFacts(n, days int64, round func(day int64) factList) (all factList) {
+	for i := range n {
+		all = append(all, round(i*days)...)
+	}
+	return all
+}
+
+func inCents(f event.Fact) event.Fact {
+	for i := range f.Items {
+		f.Items[i].Amount /= 100
+	}
+	return f
+}
+
+// valueAtLastFact returns a profile by the rules, of facts that were added by the rules of addedBy.
+func valueAtLastFact(facts factList, addedBy, r *profile.ValueRules) event.CustomerProfile {
+	return profile.BuildProfile("c", []*profile.PartialProfile{partial(addedBy, facts...)}, 0, r)
+}
+
+// Honest shoppers keep their purchase days, and about the index that they had before net spend limited it.
+func TestHonestShoppersKeepTheirValue(t *testing.T) {
+	sale, refund, r := tillReceipt, tillRefund, rules()
+	buyEvery := func(n, days int64, price state.Decimal) factList {
+		return repeatFacts(n, days, func(day int64) factList { return factList{sale(day+1, price)} })
+	}
+	for _, test := range []struct {
+		name  string
+		facts factList
+		days  int64
+	}{
+		{"a refund from before the history", append(buyEvery(12, 7, 30), refund(80, 400)), 12},
+		{"that refund after more purchases", append(buyEvery(20, 3, 30), refund(60, 400)), 20},
+		{"a refund that equals ten purchases", append(buyEvery(10, 7, 30), refund(70, 300)), 10},
+		{"that refund on a purchase day", append(buyEvery(12, 7, 10), refund(78, 400)), 12},
+		{"an exchange of an item from before the history", factList{refund(0, 100), sale(0, 120)}, 1},
+		{"small baskets", buyEvery(20, 7, 4), 20},
+		{"more days than the profile lists", buyEvery(200, 1, 4), 200},
+	} {
+		got, legacy := valueAtLastFact(test.facts, r, r), valueAtLastFact(test.facts, r, r.LegacyRules()).Value.Index
+		if got.Purchases != test.days || got.Value.Index < legacy || got.Value.Index > legacy+legacy/20 {
+			t.Errorf("%s: %d days, index %s; want %d, and about %s",
+				test.name, got.Purchases, got.Value.Index, test.days, legacy)
+		}
+	}
+}
+
+func TestLateTillRefundFindsItsPurchase(t *testing.T) {
+	r, named := rules(), tillRefund(75, 300)
+	named.Ordered = on(0)
+	sales := repeatFacts(10, 7, func(day int64) factList { return factList{tillReceipt(day+5, 30)} })
+	sales = append(sales, tillReceipt(0, 300))
+	got := valueAtLastFact(slices.Concat(sales, factList{tillRefund(75, 300)}), r, r)
+	want := valueAtLastFact(append(sales, named), r, r)
+	if got.Purchases != 10 || got.Value.Index != want.Value.Index {
+		t.Errorf("%d days, index %s; want 10, %s", got.Purchases, got.Value.Index, want.Value.Index)
+	}
+}
+
+func TestTillRefundUndoesNoLaterPurchase(t *testing.T) {
+	r := rules()
+	for day := range int64(7) {
+		got := valueAtLastFact(factList{tillRefund(day, 100), tillReceipt(day+3, 100)}, r, r)
+		want := valueAtLastFact(factList{tillReceipt(day+3, 100)}, r, r)
+		if got.Purchases != 1 || got.Value.Index != want.Value.Index {
+			t.Errorf("day %d: %d days, index %s; want 1, %s", day, got.Purchases, got.Value.Index, want.Value.Index)
+		}
+	}
+}
+
+// Goods that are free or come back earn next to nothing, on whichever day of the week they are bought.
+func TestNetSpendLimitsValue(t *testing.T) {
+	sale, refund, r := tillReceipt, tillRefund, rules()
+	returnDress := func(day int64) event.Fact {
+		f := refund(day+1, 100)
+		f.Ordered = on(day)
+		return f
+	}
+	for _, test := range []struct {
+		name  string
+		round func(day int64) factList
+		most  state.Decimal
+	}{
+		{"a fee on two units", func(d int64) factList {
+			return factList{sale(d, 50, 50), inCents(refund(d+1, 4_750, 4_750))}
+		}, 2},
+		{"a token item", func(d int64) factList { return factList{sale(d, 100, 2), refund(d+1, 100)} }, 1},
+		{"a bag", func(d int64) factList { return factList{inCents(sale(d, 10_000, 10)), returnDress(d)} }, 1},
+		{"a gift", func(d int64) factList { return factList{sale(d, 100, 0), returnDress(d)} }, 0},
+		{"a voucher", func(d int64) factList { return factList{sale(d, 100, -100), refund(d+1, 100, -100)} }, 0},
+		{"a fee as a line", func(d int64) factList {
+			return factList{sale(d, 100), refund(d+1, 100), sale(d+1, 5)}
+		}, 2},
+		{"daily receipts of nothing", func(d int64) factList {
+			return repeatFacts(5, 1, func(i int64) factList { return factList{sale(d+i, 0)} })
+		}, 0},
+	} {
+		for first := range int64(7) {
+			facts := repeatFacts(6, 7, func(day int64) factList { return test.round(first + day) })
+			if got := valueAtLastFact(facts, r, r).Value.Index; got > test.most*state.One {
+				t.Errorf("%s from day %d: index %s; want at most %d", test.name, first, got, test.most)
+			}
+		}
+	}
+}
+
+func TestRefundsWithFeesAddNothingToASofa(t *testing.T) {
+	sale, refund, r := tillReceipt, tillRefund, rules()
+	for first := range int64(7) {
+		facts := repeatFacts(6, 7, func(day int64) factList {
+			day += first + 1
+			return factList{sale(day, 60), refund(day+1, 59), sale(day+2, 75), refund(day+3, 74)}
+		})
+		facts = append(facts, sale(first, 1_000))
+		for name, addedBy := range map[string]*profile.ValueRules{"after": r, "before": r.LegacyRules()} {
+			got := valueAtLastFact(facts, addedBy, r)
+			if got.Purchases != 1 || got.Value.Index > 110*state.One {
+				t.Errorf("from day %d, %s the upgrade: %d days, index %s; want 1, and about 100",
+					first, name, got.Purchases, got.Value.Index)
+			}
+		}
+	}
+}
+
+func TestTokenPurchasesDoNotCompleteEngagement(t *testing.T) {
+	r, facts := rules(), factList{tillReceipt(0, 1), tillReceipt(1, 1)}
+	for range 25 {
+		facts = append(facts, event.Fact{Kind: "product.shared", Time: on(1), SKU: "a"})
+	}
+	for _, channel := range event.ChannelClasses {
+		facts = append(facts, event.Fact{Kind: "product.viewed", Time: on(1), Channel: channel, SKU: "a"})
+	}
+	v := valueAtLastFact(facts, r, r).Value
+	if v.Tier != "basic" {
+		t.Errorf("%s with an index of %s; want basic", v.Tier, v.Index)
+	}
+}
