@@ -99,11 +99,13 @@ func (sf styleFinder) findStyleInterest(r operators.Reader, profile *event.Custo
 	if p == nil || p.Style == "" || p.Style == sku {
 		return nil
 	}
-	x := findInterest(profile.Interests, p.Style)
-	if x == nil || !sf.isVariantOf(r, sku, x.SKU, x.Brand) {
-		return nil
+	for i := range profile.Interests {
+		x := &profile.Interests[i]
+		if x.SKU != sku && reference.IsStyleCodeOf(p, x.SKU) && sf.isVariantOf(r, sku, x.SKU, x.Brand) {
+			return x
+		}
 	}
-	return x
+	return nil
 }
 
 // addStyleViews returns a copy of the customer's interest in an SKU, with the views of its style. If there are no
@@ -124,7 +126,7 @@ func (sf styleFinder) isVariantOf(r operators.Reader, sku, code, brand string) b
 		return false
 	}
 	p := sf.Products.Get(r, sku)
-	if p == nil || p.Style != code {
+	if p == nil || !reference.IsStyleCodeOf(p, code) {
 		return false
 	}
 	first, _ := sf.FindStyle(r, code, brand)

@@ -164,6 +164,22 @@ func TestStyleCodeOfTwoBrands(t *testing.T) {
 	}
 }
 
+// The API puts the brand before each code that a brand's token sends.
+func TestStyleCodeWithABrandsPrefix(t *testing.T) {
+	runInShops(t, func(t *testing.T, s *webShop) {
+		s.addShirt("other", "M")
+		s.count("halda-M", "harbour", 4)
+		s.count("other-M", "harbour", 7)
+		s.click("product.viewed", event.Click{SKU: "halda:oxford", Brand: "halda"})
+		s.expectMessages(s.enterStore(),
+			"looked at Shirt (halda:oxford); Shirt (halda:oxford): 4 here (in this store: 4 of M)")
+		s.buy("halda-M", "harbour")
+		if len(s.withdrawn) != 1 {
+			t.Errorf("withdrawals = %q; want one for the purchase", s.withdrawn)
+		}
+	})
+}
+
 func TestStyleClickedWithAnUnknownBrandIsNotSoldOut(t *testing.T) {
 	runInShops(t, func(_ *testing.T, s *webShop) {
 		s.count("halda-M", "harbour", 4)

@@ -52,7 +52,7 @@ func (k Catalogue) isVariantBoughtSince(r operators.Reader, p *event.CustomerPro
 		}
 		// If the click has not said which brand's style it meant, the purchase tells.
 		bought := k.Products.Get(r, p.Bought[i].SKU)
-		if bought != nil && bought.Style == line.SKU && (isAmbiguous || IsSameStyle(bought, first)) {
+		if bought != nil && IsStyleCodeOf(bought, line.SKU) && (isAmbiguous || IsSameStyle(bought, first)) {
 			return true
 		}
 	}

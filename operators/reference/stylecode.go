@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/tenant"
 )
 
 // A product page reports its style's code in place of an SKU until the customer chooses a size. Such a click often has
@@ -39,8 +40,15 @@ func (k Catalogue) FindStyle(r operators.Reader, code, brand string) (first *eve
 		return nil, false
 	}
 	parent := k.Products.Get(r, code)
-	if parent != nil && (len(parent.Variant) > 0 || parent.Style != "" && parent.Style != code) {
+	if parent != nil && (len(parent.Variant) > 0 || parent.Style != "" && !IsStyleCodeOf(parent, code)) {
 		return nil, false
+	}
+	prefixedBrand, bareCode, hasPrefix := strings.Cut(code, tenant.Separator)
+	if hasPrefix {
+		first = k.findFirstVariant(r, prefixedBrand, bareCode, code)
+	}
+	if first != nil {
+		return first, false
 	}
 	some, isShared := k.findByCode(r, code)
 	if parent != nil && parent.Style == "" && some == nil {
@@ -52,12 +60,23 @@ func (k Catalogue) FindStyle(r operators.Reader, code, brand string) (first *eve
 	if some != nil && !isShared && (brand == "" || some.Brand == "" || vocabulary.Equal(brand, some.Brand)) {
 		brand = some.Brand
 	}
-	for p := range k.WalkStyle(r, &event.Product{Brand: brand, Style: code}) {
-		if p.SKU != code {
-			return p, false
+	first = k.findFirstVariant(r, brand, code, code)
+	return first, first == nil && some != nil && parent == nil
+}
+
+// findFirstVariant returns a style's first product other than the style's own record, or nil.
+func (k Catalogue) findFirstVariant(r operators.Reader, brand, style, ownSKU string) *event.Product {
+	for p := range k.WalkStyle(r, &event.Product{Brand: brand, Style: style}) {
+		if p.SKU != ownSKU {
+			return p
 		}
 	}
-	return nil, some != nil && parent == nil
+	return nil
+}
+
+// IsStyleCodeOf reports whether a code names a product's style. The events of a brand's token have the brand's prefix.
+func IsStyleCodeOf(p *event.Product, code string) bool {
+	return p.Style == code || strings.HasSuffix(code, p.Style) && code == tenant.Qualify(p.Brand, p.Style)
 }
 
 // findByCode returns a product whose style has a code, or nil. isShared is true if another brand uses the code too.
