@@ -28,7 +28,11 @@ const (
 // under which a retailer may also keep stock.
 func (sf styleFinder) listVariants(r operators.Reader, code, brand string) (skus []string, isPartial bool) {
 	skus = []string{code}
-	for p := range sf.WalkStyle(r, &event.Product{Brand: brand, Style: code}) {
+	first, _ := sf.FindStyle(r, code, brand)
+	if first == nil {
+		return skus, false
+	}
+	for p := range sf.WalkStyle(r, first) {
 		if p.SKU == code {
 			continue
 		}
