@@ -26,8 +26,9 @@ type Feedback struct {
 	IsMarketing bool               `v:"is_marketing"`
 
 	HasResponse bool       `v:"has_response"`
-	IsVoid      bool       `v:"is_void"` // it had no chance, so it counts only with a response
-	Counted     state.Time `v:"counted"` // the log time of the expiry, or 0 before it
+	IsReported  bool       `v:"is_reported"` // an outcome has confirmed the response
+	IsVoid      bool       `v:"is_void"`     // it had no chance, so it is no non-response
+	Counted     state.Time `v:"counted"`     // the log time of the expiry, or 0 before it
 
 	Styles []OfferedStyle `v:"styles" rare:"true"` // those of SKUs that are style codes
 }
@@ -64,6 +65,9 @@ func (l feedbackLog) awaitFeedback(c operators.Context, tx *txn, x *candidate, i
 	f := &Feedback{Rule: e.Rule, Action: e.Action, Features: slices.Clone(tx.listFeatures(x)),
 		Predicted: e.Score.Propensity, Probability: e.Probability,
 		ValidUntil: e.Valid, IsMarketing: x.rule.Purpose == event.PurposeMarketing}
+	if len(tx.request.Deferred) > 0 { // quiet hours have used up some of its validity, but customers respond no sooner
+		f.ValidUntil = tx.now + x.rule.Valid
+	}
 	f.Offered = max(tx.now, tx.trigger.Time) // a sale from a fast clock is no response to the offer that it triggers
 	if e.Facts.SKU != "" {
 		f.SKUs = append(make([]string, 0, 1+len(e.Facts.Others)), e.Facts.SKU)
@@ -77,7 +81,7 @@ func (l feedbackLog) awaitFeedback(c operators.Context, tx *txn, x *candidate, i
 	}
 	l.rows.Put(c, id, f)
 	// An offer can be valid for as long as its row is kept.
-	l.expiryTimer.Set(c, id, min(e.Valid, c.LogTime()+AlertsKept-state.Hour))
+	l.expiryTimer.Set(c, id, min(f.ValidUntil, c.LogTime()+AlertsKept-state.Hour))
 }
 
 // countExpiredOffer lets the model count an offer, with or without a response.
@@ -106,11 +110,16 @@ func (l feedbackLog) updateFeedback(c operators.Context, id string, change func(
 	})
 }
 
-// learnFromOutcome takes a reported outcome. No other outcome takes a response back.
+// learnFromOutcome takes a reported outcome. A purchase is no response to an offer that never reached the
+// customer, whichever of the two is reported first.
 func (l feedbackLog) learnFromOutcome(c operators.Context, id, outcome string) {
 	l.updateFeedback(c, id, func(f *Feedback) {
-		f.HasResponse = f.HasResponse || outcome == OutcomeBought
-		f.IsVoid = f.IsVoid || outcome == OutcomeNotMet
+		switch outcome {
+		case OutcomeBought:
+			f.HasResponse, f.IsReported = true, true
+		case OutcomeNotMet:
+			f.HasResponse, f.IsVoid = f.IsReported, true
+		}
 	})
 }
 

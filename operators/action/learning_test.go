@@ -174,6 +174,8 @@ func TestWhatAnOfferTeaches(t *testing.T) {
 		{"ignored, and bought later", "", []step{report("ignored"), expire, report("bought")}, 1, 1},
 		{"not met", "", []step{report("not_met"), expire}, 0, 0},
 		{"not met, reported late", "", []step{expire, report("not_met")}, 0, 0},
+		{"not met, and a purchase", "", []step{report("not_met"), buy("ann", "cup", state.Minute), expire}, 0, 0},
+		{"a purchase, and not met", "", []step{buy("ann", "cup", state.Minute), report("not_met"), expire}, 0, 0},
 		{"any purchase", "", []step{buy("ann", "cup", state.Minute), expire}, 1, 1},
 		{"a purchase and its report", "", []step{buy("ann", "cup", state.Minute), report("bought"), expire}, 1, 1},
 		{"a purchase, reported as ignored", "", []step{buy("ann", "cup", state.Minute), report("ignored"), expire}, 1, 1},

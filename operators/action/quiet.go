@@ -28,6 +28,7 @@ func (o *Operator) deferQuietOffers(c operators.Context, tx *txn, hasOffer bool)
 	wait, jitter := tx.findQuietEnd()
 	earliest, due := tx.now+wait, tx.now+wait+jitter
 	var waiting []*candidate
+	causes := []string{""} // no reminder of a rule has an empty first part in its key
 	for i := range tx.candidates {
 		x := &tx.candidates[i]
 		// A timer never fires exactly on time.
@@ -35,14 +36,16 @@ func (o *Operator) deferQuietOffers(c operators.Context, tx *txn, hasOffer bool)
 		isSurplus := hasOffer && x.rule.Purpose == event.PurposeMarketing
 		if x.fate == ReasonQuiet && latest >= earliest && !isSurplus {
 			waiting = append(waiting, x)
+			causes = append(causes, x.cause)
 			due = min(due, latest)
 		}
 	}
 	if len(waiting) == 0 {
 		return 0
 	}
-	// Triggers with the same cause would lead to one offer, so the newest replaces the others.
-	row := boundedRowKey("", waiting[0].cause)
+	// Triggers with the same causes would lead to the same offers, so the newest replaces the others.
+	slices.Sort(causes)
+	row := boundedRowKey(causes...)
 	before := o.reminders.Stored(c, row)
 	if before == nil && !tx.hasRoomToDefer() || before != nil && before.Trigger.Time > tx.trigger.Time {
 		return 0

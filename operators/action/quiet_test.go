@@ -143,3 +143,15 @@ func TestLosingRuleIsRetriedAfterQuietHours(t *testing.T) {
 	c.passTime(12 * state.Hour)
 	checkProbabilities(t, c.offers, 500, map[string]float64{"weak": 0.08})
 }
+
+func TestDeferredOfferHasTheUsualTimeForAResponse(t *testing.T) {
+	c := runRules(t, newLastingRule("coupon", 20, morning-night+5*state.Minute))
+	c.passTime(night - noon)
+	c.sendTrigger("ann", "code.scanned")
+	c.passTime(morning - night + 2*state.Hour)
+	c.sendTrigger("ann", "sale.completed", buySKU("cup", c.rig.Now()))
+	c.passTime(state.Day)
+	if m := c.readModel("coupon"); m.Offers != state.One || m.Responses != state.One {
+		t.Errorf("offers, responses = %s, %s; want 1, 1", m.Offers, m.Responses)
+	}
+}

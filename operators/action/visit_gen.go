@@ -243,9 +243,9 @@ func (x *Review) Visit(v state.Visitor) {
 
 func (x *Feedback) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(12).String(x.Rule).String(x.Action).Structs(e, len(x.Features), func(i int) state.Visitable { return &x.Features[i] }).Int(int64(x.Predicted)).
-			Int(int64(x.Probability)).Int(int64(x.Offered)).Int(int64(x.ValidUntil)).Strings(e, x.SKUs).Bool(x.IsMarketing).Bool(x.HasResponse).Bool(x.IsVoid).
-			Int(int64(x.Counted)))
+		e.End(e.Fields(13).String(x.Rule).String(x.Action).Structs(e, len(x.Features), func(i int) state.Visitable { return &x.Features[i] }).Int(int64(x.Predicted)).
+			Int(int64(x.Probability)).Int(int64(x.Offered)).Int(int64(x.ValidUntil)).Strings(e, x.SKUs).Bool(x.IsMarketing).Bool(x.HasResponse).Bool(x.IsReported).
+			Bool(x.IsVoid).Int(int64(x.Counted)))
 		if len(x.Styles) > 0 {
 			e.End(e.Fields(1).Structs(e, len(x.Styles), func(i int) state.Visitable { return &x.Styles[i] }))
 		}
@@ -254,12 +254,12 @@ func (x *Feedback) Visit(v state.Visitor) {
 		state.VisitStructs(v, "features", &x.Features)
 		d.Fields(4).Int((*int64)(&x.Predicted)).Int((*int64)(&x.Probability)).Int((*int64)(&x.Offered)).Int((*int64)(&x.ValidUntil))
 		state.VisitStrings(v, "skus", &x.SKUs)
-		d.Fields(4).Bool(&x.IsMarketing).Bool(&x.HasResponse).Bool(&x.IsVoid).Int((*int64)(&x.Counted))
+		d.Fields(5).Bool(&x.IsMarketing).Bool(&x.HasResponse).Bool(&x.IsReported).Bool(&x.IsVoid).Int((*int64)(&x.Counted))
 		if d.VisitsRare(false) {
 			state.VisitStructs(v, "styles", &x.Styles)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(68+len(x.Rule)+len(x.Action)).AddStructs(len(x.Features), func(i int) state.Visitable { return &x.Features[i] }).AddStrings(x.SKUs)
+		b.Add(69+len(x.Rule)+len(x.Action)).AddStructs(len(x.Features), func(i int) state.Visitable { return &x.Features[i] }).AddStrings(x.SKUs)
 		if len(x.Styles) > 0 {
 			b.Add(5).AddStructs(len(x.Styles), func(i int) state.Visitable { return &x.Styles[i] })
 		}
@@ -274,6 +274,7 @@ func (x *Feedback) Visit(v state.Visitor) {
 		state.VisitStrings(v, "skus", &x.SKUs)
 		v.Bool("is_marketing", &x.IsMarketing)
 		v.Bool("has_response", &x.HasResponse)
+		v.Bool("is_reported", &x.IsReported)
 		v.Bool("is_void", &x.IsVoid)
 		v.Time("counted", &x.Counted)
 		if state.VisitsRare(v, len(x.Styles) > 0) {

@@ -117,7 +117,7 @@ func (system *linearSystem) moveEffects(slots []Slot, block []int) (step state.D
 	}
 	step = state.Decimal(residual / max(curvature, minPenalty))
 	for _, i := range block {
-		slots[i].Change = clamp(slots[i].Change+step, -state.One, state.One)
+		slots[i].Change = clampValue(slots[i].Change+step, -state.One, state.One)
 	}
 	return step
 }

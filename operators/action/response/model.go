@@ -75,6 +75,9 @@ func (m *Model) Predict(prior state.Decimal, features []Feature) state.Decimal {
 		return prior
 	}
 	overall := fixed.MulDiv(m.Responses+priorOffers*prior, state.One, m.Offers+priorOffers*state.One)
+	if len(features) == 0 {
+		return overall
+	}
 	sum := overall + m.Offset
 	for i := range features {
 		sum += m.findChange(&features[i])
@@ -102,4 +105,4 @@ func sortEffects(effects []Effect) {
 	slices.SortFunc(effects, func(a, b Effect) int { return compareFeatures(&a.Feature, &b.Feature) })
 }
 
-func clamp[T cmp.Ordered](x, low, high T) T { return min(max(x, low), high) }
+func clampValue[T cmp.Ordered](x, low, high T) T { return min(max(x, low), high) }

@@ -72,7 +72,7 @@ func (s *Sums) addObservation(e *Observation) (replaced int) {
 	weight := s.Memory.findWeight(e.Counted)
 	offers, responses := weight*state.Decimal(e.Offers), weight*state.Decimal(e.Responses)
 	s.Offers = max(0, s.Offers+offers)
-	s.Responses = clamp(s.Responses+responses, 0, s.Offers)
+	s.Responses = clampValue(s.Responses+responses, 0, s.Offers)
 	s.Memory.addEvidence(e)
 
 	slots := make([]int, 0, len(e.Features))
@@ -97,7 +97,7 @@ func (s *Sums) addObservation(e *Observation) (replaced int) {
 		for _, j := range slots[:n+1] {
 			s.setPair(i, j, max(0, s.countPair(i, j)+offers))
 		}
-		s.Slots[i].Responses = clamp(s.Slots[i].Responses+responses, 0, s.countPair(i, i))
+		s.Slots[i].Responses = clampValue(s.Slots[i].Responses+responses, 0, s.countPair(i, i))
 	}
 	return replaced
 }

@@ -54,6 +54,8 @@ func TestFitSeparatesCorrelatedFeatures(t *testing.T) {
 	checkPrediction(t, &m, 0.25, 0.02, listFeatures("tier", "gold", "channel", "web"))
 	checkPrediction(t, &m, 0.05, 0.02, listFeatures("tier", "silver", "channel", "app"))
 	checkPrediction(t, &m, 0.15, 0.01, listFeatures("tier", "unknown"))
+	m.Offset = state.One / 10
+	checkPrediction(t, &m, 0.15, 0.01, nil)
 }
 
 func TestFewOffersBarelyMoveThePrior(t *testing.T) {
