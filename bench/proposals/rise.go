@@ -45,7 +45,8 @@ func (r rise) reshapeDemand(demand []replay.Demand, start time.Time) []replay.De
 		second   int64
 		location string
 	}
-	random, copies := rand.New(rand.NewPCG(r.seed, uint64(start.Unix()))), map[order]int{}
+	random := rand.New(rand.NewPCG(r.seed, uint64(start.Unix())))
+	copies := map[order]int{}
 	var reshaped []replay.Demand
 	for _, d := range demand {
 		key := order{d.Time.Unix(), d.Location}

@@ -120,7 +120,8 @@ func (r *offerRun) publishPolicies() error {
 		{Name: policy.NameTraits, Traits: &traits},
 	} {
 		_, err := r.rig.Tell("policy.published", p, operatortest.Envelope{})
-		if err = cmp.Or(err, r.deadLetter); err != nil {
+		err = cmp.Or(err, r.deadLetter)
+		if err != nil {
 			return fmt.Errorf("publish the %s policy: %w", p.Name, err)
 		}
 	}

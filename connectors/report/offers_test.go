@@ -229,15 +229,18 @@ func TestSmallGroupsAreHidden(t *testing.T) {
 		t.Errorf("rows = %v, warnings = %q; want only the parents, and one hidden group", a.Rows, a.Warnings)
 	}
 	q.By = []string{"day"}
-	if a = m.askOffers(q); len(a.Rows) != 0 || len(a.Totals) != 1 || a.Totals[0][5] != int64(minGroupOffers) {
+	a = m.askOffers(q)
+	if len(a.Rows) != 0 || len(a.Totals) != 1 || a.Totals[0][5] != int64(minGroupOffers) {
 		t.Errorf("by day, rows = %v, totals = %v; want only the total of the parents", a.Rows, a.Totals)
 	}
 	q.By, q.From, q.To, q.Compare = nil, "2024-10-05", "2024-10-05", ComparePrevious
-	if a = m.askOffers(q); len(a.Rows)+len(a.Totals) != 0 {
+	a = m.askOffers(q)
+	if len(a.Rows)+len(a.Totals) != 0 {
 		t.Errorf("in a comparison, rows = %v, totals = %v; want none", a.Rows, a.Totals)
 	}
 	q.From, q.To = "2024-10-06", "2024-10-07"
-	if a = m.askOffers(q); len(a.Rows) != 1 || a.Rows[0][4] != nil || a.Rows[0][5] != int64(minGroupOffers) {
+	a = m.askOffers(q)
+	if len(a.Rows) != 1 || a.Rows[0][4] != nil || a.Rows[0][5] != int64(minGroupOffers) {
 		t.Errorf("rows = %v; want the parents with unknown offers now, and all their offers before", a.Rows)
 	}
 }

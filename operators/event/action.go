@@ -181,7 +181,7 @@ type ActionScore struct {
 	Lever      state.Decimal `v:"lever"`      // how strongly the action influences the customer's behaviour
 }
 
-// ActionSuppressed ("action.suppressed") reports that a rule matched, but its action was not allowed.
+// ActionSuppressed ("action.suppressed") reports that a rule matched, but its action was not allowed or not worth it.
 type ActionSuppressed struct {
 	Customer string `v:"customer"` // the customer id
 	Action   string `v:"action"`   // the suppressed action

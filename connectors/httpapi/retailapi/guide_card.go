@@ -99,10 +99,12 @@ func (a *guideAPI) openCard(ctx context.Context, in *backend.EventBody) (*route.
 		if err != nil {
 			return nil, problem.Of("stock", err)
 		}
-		if card.Interests, err = a.listInterests(ctx, served, list); err != nil {
+		card.Interests, err = a.listInterests(ctx, served, list)
+		if err != nil {
 			return nil, problem.Of("stock", err)
 		}
-		if card.Suggestions, err = a.listSuggestions(ctx, list, card.Interests); err != nil {
+		card.Suggestions, err = a.listSuggestions(ctx, list, card.Interests)
+		if err != nil {
 			return nil, problem.Of("stock", err)
 		}
 	}
