@@ -50,7 +50,8 @@ type callOrigin int
 const (
 	originUnknown callOrigin = iota
 	originWeb
-	originApp // or a server
+	originApp
+	originServer // which may forward the user agent of its own client
 )
 
 type rawIdentifier struct{ typ, value string }

@@ -124,17 +124,26 @@ func findSegmentOrigin(root, context document.Loose) callOrigin {
 	switch root.FindText("channel") {
 	case "web", "browser":
 		return originWeb
-	case "mobile", "app", "server":
+	case "mobile", "app":
 		return originApp
+	case "server":
+		return originServer
 	}
-	switch context.FindMember("library").FindText("name") {
+	library := context.FindMember("library").FindText("name")
+	switch library {
 	case "":
 		return originUnknown
 	case "analytics.js":
 		return originWeb
 	}
-	return originApp
+	if slices.ContainsFunc(appPlatforms, func(platform string) bool { return strings.Contains(library, platform) }) {
+		return originApp
+	}
+	return originServer
 }
+
+// appPlatforms are parts of the names of Segment's and RudderStack's libraries for apps.
+var appPlatforms = []string{"android", "-ios", "swift", "kotlin", "react-native", "flutter", "xamarin", "unity"}
 
 // segmentCampaign reads context.campaign, which the browser's library fills from the page's address, or else that
 // address. A call's own url is often the canonical one, which has no query.

@@ -96,6 +96,8 @@ func findSnowplowOrigin(root document.Loose) callOrigin {
 		return originUnknown
 	case "web":
 		return originWeb
+	case "srv":
+		return originServer
 	}
 	return originApp
 }
