@@ -208,11 +208,26 @@ func TestLinkReportsATimezone(t *testing.T) {
 				if after.Timezone != angeles {
 					t.Errorf("time zone = %q; want %q", after.Timezone, angeles)
 				}
-				if after.Value.Index != before.Value.Index || *after.LastTouch != *before.LastTouch {
+				isSameActivity := after.Last == before.Last && *after.LastTouch == *before.LastTouch
+				if after.Value.Index != before.Value.Index || !isSameActivity {
 					t.Errorf("profile = %+v; want the value and the last touch of %+v", after, before)
 				}
 			})
 		})
+	}
+}
+
+// The links move the browser to another home, and then make that home large enough for an index.
+func TestTimezoneWithoutActivitySurvivesLinks(t *testing.T) {
+	const angeles = "America/Los_Angeles"
+	s, browser := newWebShop(t, feature.CustomerZones, 2), event.Identifier{Type: "cookie", Value: "c1"}
+	s.reportZone(angeles, browser, browser)
+	s.reportZone("", browser, shopper[0])
+	for i := range 40 {
+		if got := s.readProfile(shopper); got.Timezone != angeles || got.Last != 0 {
+			t.Fatalf("after %d more links: zone %q, last activity %d; want %q, 0", i, got.Timezone, got.Last, angeles)
+		}
+		s.reportZone("", event.Identifier{Type: "cookie", Value: fmt.Sprint("more", i)}, shopper[0])
 	}
 }
 

@@ -80,7 +80,7 @@ func (ix *indexer) indexMember(key string) {
 	if m.Customer != s.Label {
 		ix.roster.relabelMember(key, s.Label)
 	}
-	if part := ix.histories.wholePartial(key); part.Newest != 0 {
+	if part := ix.histories.wholePartial(key); part.Newest != 0 || part.HasTimezone() {
 		ix.totals.addToTotal(s.Label, part)
 	}
 	ix.stays.indexStay(s.Label, key, Whereabouts{}, m.Whereabouts)

@@ -43,7 +43,8 @@ func (pb *publisher) publishCustomer(id string, membersChanged bool, trigger *ev
 	}
 	triggers := trigger != nil && !passiveKinds[trigger.Kind]
 	if !changed && !triggers {
-		if !membersChanged || !mayHaveReminders { // the usual case: no profile is needed
+		reportsZone := trigger != nil && trigger.Kind == event.FactTimezoneReported
+		if !membersChanged && !reportsZone || !mayHaveReminders { // the usual case: no profile is needed
 			return now
 		}
 		trigger, triggers = &event.Fact{Kind: kindRegrouped, Time: pb.c.EventTime()}, true
@@ -116,7 +117,7 @@ func (pb *publisher) mayActOn(trigger *event.Fact) bool {
 }
 
 // kindRegrouped is a trigger that matches no rule. It supplies the current profile for
-// reminders that were inherited from another id.
+// reminders that were inherited from another id, or whose time zone may have changed.
 const kindRegrouped = "customer.regrouped"
 
 // passiveKinds are facts that never trigger an action. Browsing does when its session ends.
@@ -125,6 +126,7 @@ var passiveKinds = map[string]bool{
 	"promotion.viewed": true, "promotion.clicked": true, "ad.shown": true,
 	event.FactDescribed: true, event.FactZoneEntered: true, event.FactZoneLeft: true,
 	event.FactVisitWithdrawn: true, event.FactDistrictWithdrawn: true, event.FactAgentDedicated: true, event.FactReferred: true,
+	event.FactTimezoneReported: true,
 }
 
 // publishRegrouped publishes a customer whose members changed. Being recognised while in a

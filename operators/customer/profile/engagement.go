@@ -64,7 +64,9 @@ func IsEngagement(f *event.Fact) bool {
 // setToFact makes p the partial of a single fact without its goods, ready to be merged. It reuses p's lists.
 func (p *PartialProfile) setToFact(f *event.Fact, level uint8) {
 	p.clear()
-	p.Newest = max(f.Time, f.Until)
+	if f.Kind != event.FactTimezoneReported {
+		p.Newest = max(f.Time, f.Until)
+	}
 	switch {
 	case f.Case == "":
 	case f.Kind == "service.contacted":

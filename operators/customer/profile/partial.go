@@ -15,7 +15,7 @@ import (
 type PartialProfile struct {
 	First       event.Touch       `v:"first"`
 	Last        event.Touch       `v:"last"`
-	Newest      state.Time        `v:"newest"` // event time of the newest fact of any kind
+	Newest      state.Time        `v:"newest"` // event time of the newest fact, except for a reported time zone
 	Visits      int64             `v:"visits"`
 	Stays       []StoreVisit      `v:"stays"`       // the newest visits
 	Days        []Days            `v:"days"`        // purchase days
