@@ -54,7 +54,7 @@ func diminishWorth(worth, ceiling state.Decimal) state.Decimal {
 	return 2*half - fixed.MulDiv(half, half, worth)
 }
 
-// computeBehaviour returns the decayed worth of a reconciled fold's engagement, spending and purchase days.
+// computeBehaviour returns the decayed worth of a reconciled fold's engagement and spending.
 func (r *ValueRules) computeBehaviour(p *PartialProfile, today int64) state.Decimal {
 	var engaged, spent, both state.Decimal
 	for i := range p.Weeks {
@@ -73,5 +73,5 @@ func (r *ValueRules) computeBehaviour(p *PartialProfile, today int64) state.Deci
 	if limited := diminishWorth(engaged, r.ceilings.total); limited < engaged {
 		both = saturatingAdd(limited, spent)
 	}
-	return saturatingAdd(both, r.sumPaidDays(p, today))
+	return both
 }

@@ -18,6 +18,8 @@ const (
 	smallBasketDivisor = 10
 	// A fee is at most a tenth of the refunded amount, and at most half of the typical spend.
 	feeDivisor, largestFeeDivisor = 10, 2
+	// keptShareDivisor gives the part of a day's refunds that its net spend must reach for the day to count in full.
+	keptShareDivisor = 3
 )
 
 // spendScale holds the amounts that tell a purchase from a token payment.
@@ -56,43 +58,64 @@ func (s *spendScale) limitExpectedSpend(spend state.Decimal, p *PartialProfile) 
 	return s.limitWorth(spend, max(net, recent))
 }
 
-// sumPaidDays returns the decayed worth of a reconciled fold's purchase days, each limited by its net spend.
-func (r *ValueRules) sumPaidDays(p *PartialProfile, today int64) (all state.Decimal) {
+// computeKeptShare returns the part of its worth that a purchase day keeps after its refunds. It compares the day's
+// amounts with each other, so that shipping or a fee earns little in any currency.
+func computeKeptShare(net, refunded state.Decimal) state.Decimal {
+	full := refunded / keptShareDivisor
+	if full <= 0 || net >= full {
+		return state.One
+	}
+	return fixed.MulDiv(state.One, max(0, net), full)
+}
+
+// sumPaidDays returns the decayed worth of a reconciled fold's purchase days, each limited by its net spend. It also
+// returns the mean of their kept shares, which does not depend on today.
+func (r *ValueRules) sumPaidDays(p *PartialProfile, today int64) (all, meanShare state.Decimal) {
 	later, unlisted := p.Purchases, unlistedSpend{week: -1}
+	var days, shares state.Decimal
 	for _, d := range p.Days {
 		for set := d.Set; set != 0; set &= set - 1 {
-			day, net := d.From*64+int64(bits.TrailingZeros64(set)), state.Decimal(0)
+			day := d.From*64 + int64(bits.TrailingZeros64(set))
+			var net, refunded state.Decimal
 			for ; len(later) > 0 && later[0].Day <= day; later = later[1:] {
 				if later[0].Day == day {
 					net += later[0].Spent - later[0].Refunded
+					refunded = saturatingAdd(refunded, later[0].Refunded)
 				}
 			}
 			factor := r.findDecayFactor(today - day)
-			if factor != 0 && net < r.scale.smallBasket {
-				net = saturatingAdd(max(0, net), unlisted.findShare(p, day/daysPerWeek))
+			if net < r.scale.smallBasket && (factor != 0 || p.Returned != 0) {
+				unlisted.selectWeek(p, day/daysPerWeek)
+				net, refunded = saturatingAdd(max(0, net), unlisted.net), saturatingAdd(refunded, unlisted.refunded)
 			}
-			all = saturatingAdd(all, scaleWorth(r.scale.limitWorth(r.Worth.Bought, max(0, net)), factor))
+			worth, share := r.scale.limitWorth(r.Worth.Bought, max(0, net)), state.One
+			if refunded > 0 {
+				share = computeKeptShare(net, refunded)
+				worth = mulDecimal(worth, share)
+			}
+			all = saturatingAdd(all, scaleWorth(worth, factor))
+			days, shares = days+1, shares+share
 		}
 	}
-	return all
+	return all, shares / max(1, days)
 }
 
 // unlistedSpend divides the net spend that [PartialProfile.Purchases] no longer lists among the purchase days of its
 // week that have no listed spend. It caches the last week's result.
 type unlistedSpend struct {
-	week  int64
-	share state.Decimal
+	week          int64
+	net, refunded state.Decimal // for each of those days
 }
 
-// findShare takes a week that has a purchase day.
-func (u *unlistedSpend) findShare(p *PartialProfile, week int64) state.Decimal {
+// selectWeek sets the amounts to those of a week that has a purchase day.
+func (u *unlistedSpend) selectWeek(p *PartialProfile, week int64) {
 	if week == u.week {
-		return u.share
+		return
 	}
 	*u = unlistedSpend{week: week}
 	i, isKept := findEntry(p.Weeks, &Week{Week: week})
 	if !isKept {
-		return 0
+		return
 	}
 	from, days := week*daysPerWeek, int64(0)
 	for j := range p.Days {
@@ -104,6 +127,7 @@ func (u *unlistedSpend) findShare(p *PartialProfile, week int64) state.Decimal {
 			days, counted = days-1, x.Day
 		}
 	}
-	u.share = findMissing(p.Weeks[i].sumUnlisted(listed)) / state.Decimal(max(1, days))
-	return u.share
+	spent, refunded := p.Weeks[i].sumUnlisted(listed)
+	divisor := state.Decimal(max(1, days))
+	u.net, u.refunded = findMissing(spent, refunded)/divisor, refunded/divisor
 }

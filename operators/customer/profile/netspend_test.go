@@ -101,9 +101,21 @@ func TestNetSpendLimitsValue(t *testing.T) {
 		{"a bag", func(d int64) factList { return factList{inCents(sale(d, 10_000, 10)), returnDress(d)} }, 1},
 		{"a gift", func(d int64) factList { return factList{sale(d, 100, 0), returnDress(d)} }, 0},
 		{"a voucher", func(d int64) factList { return factList{sale(d, 100, -100), refund(d+1, 100, -100)} }, 0},
-		{"a fee as a line", func(d int64) factList {
+		{"a fee as a line, which may be a purchase", func(d int64) factList {
 			return factList{sale(d, 100), refund(d+1, 100), sale(d+1, 5)}
-		}, 2},
+		}, 75},
+		{"shipping", func(d int64) factList { return factList{sale(d, 100, 5), returnDress(d)} }, 75},
+		{"a refund that ignores a coupon", func(d int64) factList {
+			return factList{sale(d, 100, -10), refund(d+1, 100)}
+		}, 0},
+		// In the next three cases, only the fees count, as spending.
+		{"a large fee on two units", func(d int64) factList {
+			return factList{sale(d, 200, 200), refund(d+1, 190, 190)}
+		}, 6},
+		{"a fee of a quarter", func(d int64) factList { return factList{sale(d, 100), refund(d+1, 75)} }, 8},
+		{"yen with the default spend model", func(d int64) factList {
+			return factList{sale(d, 8_000, 8_000), refund(d+1, 7_600, 7_600)}
+		}, 240},
 		{"daily receipts of nothing", func(d int64) factList {
 			return repeatFacts(5, 1, func(i int64) factList { return factList{sale(d+i, 0)} })
 		}, 0},
@@ -114,6 +126,48 @@ func TestNetSpendLimitsValue(t *testing.T) {
 				t.Errorf("%s from day %d: index %s; want at most %d", test.name, first, got, test.most)
 			}
 		}
+	}
+}
+
+func TestUnexplainedRefundLeavesTheRestMatched(t *testing.T) {
+	r := rules()
+	got := valueAtLastFact(factList{tillReceipt(0, 3_000), tillRefund(1, 3_000, 200)}, r, r)
+	if got.Purchases != 0 || got.Value.Index != 0 {
+		t.Errorf("%d days, index %s; want 0, 0", got.Purchases, got.Value.Index)
+	}
+}
+
+// A customer who returns most goods keeps the purchase days, at a lower worth.
+func TestKeptGoodsKeepTheirPurchaseDay(t *testing.T) {
+	sale, refund, r := tillReceipt, tillRefund, rules()
+	for _, test := range []struct {
+		name  string
+		weeks int64
+		round func(day int64) factList
+	}{
+		{"one of four items", 12, func(d int64) factList {
+			return factList{sale(d, 95, 95, 95, 15), refund(d+1, 95, 95, 95)}
+		}},
+		{"groceries on the day of a refund", 6, func(d int64) factList {
+			return factList{sale(d, 100), refund(d+1, 100), sale(d+1, 9)}
+		}},
+	} {
+		for first := range int64(7) {
+			facts := repeatFacts(test.weeks, 7, func(day int64) factList { return test.round(first + day) })
+			got := valueAtLastFact(facts, r, r)
+			if got.Purchases != test.weeks || got.Value.Index < 75*state.One {
+				t.Errorf("%s from day %d: %d days, index %s; want %d, and at least 75",
+					test.name, first, got.Purchases, got.Value.Index, test.weeks)
+			}
+		}
+	}
+}
+
+// A profile has no SKUs of refunds, so it cannot tell these two apart. The manual states this limit.
+func TestEvenExchangeCountsAsARefundOnTheSameDay(t *testing.T) {
+	r := rules()
+	if got := valueAtLastFact(factList{tillRefund(0, 100), tillReceipt(0, 100)}, r, r); got.Purchases != 0 {
+		t.Errorf("%d days; want 0", got.Purchases)
 	}
 }
 

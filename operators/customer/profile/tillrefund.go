@@ -26,13 +26,14 @@ type lot struct {
 	paid      state.Decimal // likewise
 	left      state.Decimal // of paid, after the refunds that are matched so far
 
-	isExchange bool // a refund was paid on the lot's day
-	isFee      bool // the lot is so small beside that refund that it is the refund's fee
+	returnedUnits int64         // by the refunds that are matched so far
+	isExchange    bool          // a refund was paid on the lot's day
+	feeOf         state.Decimal // that refund, if the lot is small enough to be its fee
 }
 
 const (
-	// singleFeeDivisor gives the part of its price that a fee can take from the refund of a single unit.
-	singleFeeDivisor = 5
+	// priceGapDivisor gives the part by which a fee or a coupon can make the refund of goods differ from their price.
+	priceGapDivisor = 4
 	// rateChangeDivisor gives the part of a refund by which a changed exchange rate can lift it above the price.
 	rateChangeDivisor = 20
 	// leastAssumedUnits applies to a week whose refunds were added before their units were counted.
@@ -48,11 +49,17 @@ func (l *lot) takeAmount(amount state.Decimal) state.Decimal {
 
 // isRefunded reports whether the customer has kept none of the lot's goods. A fee can reduce the refund.
 func (l *lot) isRefunded(scale *spendScale) bool {
-	if l.units == 1 && !l.isExchange && l.left <= l.paid/singleFeeDivisor {
-		return true
+	switch {
+	case l.returnedUnits < l.units:
+		return l.left < scale.smallBasket && scale.isFee(l.left, l.paid)
+	case l.isExchange:
+		return !l.isUpgrade()
 	}
-	return l.isFee || scale.isFee(l.left, l.paid)
+	return l.left <= l.paid/priceGapDivisor
 }
+
+// isUpgrade reports whether the lot may be an exchange for dearer goods, with the difference paid.
+func (l *lot) isUpgrade() bool { return l.isExchange && l.left > l.paid/feeDivisor }
 
 // matchTillRefunds returns p with its refunds booked on the purchases that they most probably undo. It does not change
 // p. A refund that no purchases explain lowers only the average spend.
@@ -72,8 +79,12 @@ func (p *PartialProfile) matchTillRefunds(scale *spendScale) *PartialProfile {
 		}
 	}
 	for i := range lots {
-		if l := &lots[i]; l.left < l.paid || l.isFee {
+		l := &lots[i]
+		if l.left < l.paid {
 			matched.bookRefund(l, scale)
+		}
+		if l.feeOf != 0 {
+			matched.addTurnover(l, l.feeOf)
 		}
 	}
 	return &matched
@@ -137,31 +148,45 @@ func matchWeek(lots []lot, w *Week, scale *spendScale) {
 	if units == 0 || w.hasLegacyRefunds() {
 		units += max(leastAssumedUnits, int64(len(sameWeek))+1) // one purchase can be from the week before
 	}
-	rest := w.Exchanged
-	for _, l := range findRefundedLots(lots, w.Exchanged, units) {
+	refunded, explained := findRefundedLots(lots, w.Exchanged, units)
+	rest := explained
+	for i := 0; i < len(refunded) && rest > 0; i++ {
+		l := refunded[i]
 		rest = l.takeAmount(rest)
+		returned := max(1, min(units, l.units-l.returnedUnits))
+		l.returnedUnits, units = l.returnedUnits+returned, units-returned
 	}
 	for i := range sameWeek {
 		if l := &sameWeek[i]; len(l.purchases) > 0 && w.ExchangeDays>>(l.day-from)&1 == 1 {
-			l.isExchange, l.isFee = true, scale.isFee(l.paid, w.Exchanged-rest)
+			l.isExchange = true
+			if scale.isFee(l.paid, explained) {
+				l.feeOf = explained
+			}
 		}
 	}
 }
 
-// findRefundedLots returns the lots that explain a refund, the largest first, or nil if none do. The explanation is the
-// newest lot of exactly that amount, or else as many of the latest lots as can have held the refunded units.
-func findRefundedLots(lots []lot, amount state.Decimal, units int64) []*lot {
+// findRefundedLots returns the lots that explain most of a refund, the largest first, and the amount that they explain.
+// They are the newest lot of exactly that amount, or else as many of the latest lots as can have held the units.
+func findRefundedLots(lots []lot, amount state.Decimal, units int64) (refunded []*lot, explained state.Decimal) {
 	for i := len(lots) - 1; i >= 0; i-- {
 		if l := &lots[i]; max(l.left, amount)-min(l.left, amount) < roundingError {
-			return []*lot{l}
+			return []*lot{l}, amount
 		}
 	}
 	latest, covered := listLatestLots(lots, amount, units)
-	if covered < amount-amount/rateChangeDivisor {
-		return nil
+	if units == 1 && covered < amount-amount/rateChangeDivisor {
+		i := slices.IndexFunc(latest, func(l *lot) bool { return l.left >= amount-amount/priceGapDivisor })
+		if i < 0 {
+			return nil, 0
+		}
+		return latest[i : i+1], latest[i].left
+	}
+	if covered < amount/2 {
+		return nil, 0
 	}
 	slices.SortStableFunc(latest, func(a, b *lot) int { return cmp.Compare(b.left, a.left) })
-	return latest
+	return latest, min(amount, covered)
 }
 
 // listLatestLots goes back until the lots cover an amount, and returns how much they cover. Each unit comes from one
@@ -200,5 +225,22 @@ func (p *PartialProfile) bookRefund(l *lot, scale *spendScale) {
 		for i := range l.purchases {
 			l.purchases[i].Units, l.purchases[i].packed = 0, ""
 		}
+	} else if l.isUpgrade() {
+		p.removeTurnover(l, amount)
 	}
+}
+
+// addTurnover adds an amount to both the spending and the refunds of a listed lot, in place. That leaves its net spend
+// as it is, and changes the share that the customer has kept (see [computeKeptShare]).
+func (p *PartialProfile) addTurnover(l *lot, amount state.Decimal) {
+	p.Weeks = addEntry(p.Weeks, Week{Week: l.day / daysPerWeek, Spent: amount, Refunded: amount})
+	l.purchases[0].mergeFrom(&Purchase{Spent: amount, Refunded: amount})
+}
+
+// removeTurnover is the reverse of addTurnover, for an amount that bookRefund has booked.
+func (p *PartialProfile) removeTurnover(l *lot, amount state.Decimal) {
+	i, _ := findEntry(p.Weeks, &Week{Week: l.day / daysPerWeek})
+	w, x := &p.Weeks[i], &l.purchases[0]
+	w.Spent, w.Refunded = w.Spent-amount, w.Refunded-amount
+	x.Spent, x.Refunded = x.Spent-amount, x.Refunded-amount
 }

@@ -70,8 +70,10 @@ func (r *ValueRules) valueIndex(p *PartialProfile, now state.Time) (index state.
 	}
 	t.Channels = shareList(&r.channels, r.channelBuf)
 	t.ChannelFactor = r.ChannelFactors[min(max(1, len(t.Channels)), len(r.ChannelFactors))-1].Factor
+	var paidDays, keptShare state.Decimal
 	if r.level >= feature.EarnedValue {
-		t.Behaviour = r.computeBehaviour(p, dayOf(now))
+		paidDays, keptShare = r.sumPaidDays(p, dayOf(now))
+		t.Behaviour = saturatingAdd(r.computeBehaviour(p, dayOf(now)), paidDays)
 	} else {
 		t.Behaviour = r.computeLegacyBehaviour(p, dayOf(now))
 	}
@@ -80,7 +82,7 @@ func (r *ValueRules) valueIndex(p *PartialProfile, now state.Time) (index state.
 		t.Purchases = mulDecimal(t.Alive, forecastPurchases(&r.Purchases, h))
 		t.Spend = forecastSpend(&r.Spend, h)
 		if r.level >= feature.EarnedValue {
-			t.Spend = r.scale.limitExpectedSpend(t.Spend, p)
+			t.Spend = mulDecimal(r.scale.limitExpectedSpend(t.Spend, p), keptShare)
 		}
 		t.Expected = mulDecimal(t.Purchases, t.Spend)
 	}
