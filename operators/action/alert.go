@@ -174,11 +174,7 @@ func (o *Operator) endAliasOffers(c operators.Context, e *event.OffersEnded) err
 // endOffers withdraws obsolete offers here and at all aliases. e.Names lists the ids already
 // visited: after splits and merges, aliases can form a cycle.
 func (o *Operator) endOffers(c operators.Context, e *event.OffersEnded) {
-	// This comes first, because a withdrawn offer takes no purchase as its response.
-	o.openFeedback().learnFromTrigger(c, e, func(f *Feedback) bool {
-		isBought := func(sku string) bool { return o.isBoughtIn(c, sku, e.SKUs) }
-		return slices.ContainsFunc(f.SKUs, isBought) || openStyles(o).isAnyStyleIn(c, f.Styles, e.SKUs)
-	})
+	o.openFeedback().noteObjection(c, e)
 	o.withdrawAlerts(c, e)
 	o.dropOutdatedDeferrals(c, e)
 	if len(e.SKUs) > 0 {
@@ -193,8 +189,21 @@ func (o *Operator) endOffers(c operators.Context, e *event.OffersEnded) {
 	}
 }
 
+// withdrawAlerts withdraws the alerts that e makes obsolete. The same scan finds the offers that a purchase may answer.
 func (o *Operator) withdrawAlerts(c operators.Context, e *event.OffersEnded) {
-	for _, id := range o.alerts.KeysWhere(c, func(a *Alert) bool { return a.isOpenAt(c.LogTime()) }) {
+	var answerable []string
+	open := o.alerts.KeysWhere(c, func(a *Alert) bool {
+		if a.Time < e.Bought && (a.Purpose == event.PurposeMarketing || a.Offer.Facts.SKU != "") {
+			answerable = append(answerable, a.ID)
+		}
+		return a.isOpenAt(c.LogTime())
+	})
+	// This comes first, because a withdrawn offer takes no purchase as its response.
+	o.openFeedback().learnFromPurchase(c, answerable, e.Bought, func(f *Feedback) bool {
+		isBought := func(sku string) bool { return o.isBoughtIn(c, sku, e.SKUs) }
+		return slices.ContainsFunc(f.SKUs, isBought) || openStyles(o).isAnyStyleIn(c, f.Styles, e.SKUs)
+	})
+	for _, id := range open {
 		reason := o.withdrawalReason(c, o.alerts.Stored(c, id), e)
 		if reason != "" {
 			o.withdrawAlert(c, id, reason, e.Causes)

@@ -131,18 +131,20 @@ func (l feedbackLog) learnFromWithdrawal(c operators.Context, id, reason string)
 	}
 }
 
-// learnFromTrigger counts a purchase as a response, and ends the learning of a customer who objects to profiling.
-// hasProduct tells whether the purchase has a product that an offer names.
-func (l feedbackLog) learnFromTrigger(c operators.Context, e *event.OffersEnded, hasProduct func(*Feedback) bool) {
-	if !l.rows.HasRows(c) {
-		return
-	}
-	switch {
-	case e.Reason == OutcomeBought:
-		for _, id := range l.rows.KeysWhere(c, func(f *Feedback) bool { return f.isResponse(e.Bought, hasProduct) }) {
+// learnFromPurchase counts a purchase as the response to those of some offers that it matches. hasProduct tells whether
+// the purchase has a product that an offer names.
+func (l feedbackLog) learnFromPurchase(c operators.Context, ids []string, bought state.Time,
+	hasProduct func(*Feedback) bool) {
+	for _, id := range ids {
+		if f := l.rows.Stored(c, id); f != nil && f.isResponse(bought, hasProduct) {
 			l.updateFeedback(c, id, func(f *Feedback) { f.HasResponse = true })
 		}
-	case e.Reason == ReasonConsent && event.ConsentsAt(c.Level(), e.Consents).OptedOut():
+	}
+}
+
+// noteObjection ends the learning from a customer who objects to profiling.
+func (l feedbackLog) noteObjection(c operators.Context, e *event.OffersEnded) {
+	if e.Reason == ReasonConsent && l.rows.HasRows(c) && event.ConsentsAt(c.Level(), e.Consents).OptedOut() {
 		for _, id := range l.rows.Keys(c, "") {
 			l.dropFeedback(c, id)
 		}
