@@ -2,12 +2,14 @@ package customer_test
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"strings"
 	"testing"
 
 	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/internal/testing/tier"
+	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
@@ -57,8 +59,13 @@ func TestNeverTheWrongPerson(t *testing.T) {
 // newTownPlan returns the shipped stages up to actions. For an odd seed, homes are large as in bothKinds.
 func newTownPlan(t *testing.T, seed uint64) *topology.Plan {
 	plan := storytest.BuildPlan(t, &customers.Feature{})
+	homes := plan.Stage(customers.StageCustomer).Operator.(*customer.Operator)
+	// These messages have no bearing on consent, but would change the order in which each seed delivers the others.
+	// No feature level opens their ports.
+	homes.CurrencyUsed.Since = math.MaxUint8
+	plan.Stage(customers.StageAction).Operator.(*action.Operator).Observed.Since = math.MaxUint8
 	if seed%2 == 1 {
-		plan.Stage(customers.StageCustomer).Operator.(*customer.Operator).SetLimits(2, 60)
+		homes.SetLimits(2, 60)
 	}
 	return plan
 }
