@@ -24,6 +24,7 @@ const names = new Map(
     count_incomplete: "Incomplete count",
     shared_gtin: "Shared GTIN",
     shared_gln: "Shared GLN",
+    mixed_currencies: "Mixed currencies",
     survey_beacon_unknown: "Unknown beacon in a survey",
     survey_signal_invalid: "Invalid signal in a survey",
     price_diverges: "Prices differ",
