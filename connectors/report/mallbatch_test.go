@@ -63,14 +63,14 @@ type mallDealings struct {
 	first, newest *mallAct
 	units         map[state.Time]int // kept, by the day of purchase
 	byWeek        map[state.Time]float64
-	net, deducted map[state.Time]float64 // by the day of purchase
+	net, refunded map[state.Time]float64 // by the day of purchase
 }
 
 const anyBrand = "*"
 
 func (b *mallBatch) findDealings(acts []*mallAct, brand string) (d mallDealings) {
 	d.units, d.byWeek = map[state.Time]int{}, map[state.Time]float64{}
-	d.net, d.deducted = map[state.Time]float64{}, map[state.Time]float64{}
+	d.net, d.refunded = map[state.Time]float64{}, map[state.Time]float64{}
 	for _, a := range acts {
 		for _, l := range a.lines {
 			if l.brand != brand && brand != anyBrand {
@@ -91,25 +91,15 @@ func (b *mallBatch) findDealings(acts []*mallAct, brand string) (d mallDealings)
 			default:
 				d.units[day] += units
 				d.net[day] += math.Copysign(l.sumPaid(), float64(units))
-				d.deducted[day] += l.sumDeducted(units < 0, brand == anyBrand)
+				if units < 0 {
+					d.refunded[day] += l.sumPaid()
+				}
 				d.byWeek[day/7] += math.Copysign(l.sumPaid(), float64(units)) * float64(b.value.Worth.Spent) / 1e6
 			}
 		}
 	}
 	maps.DeleteFunc(d.units, func(_ state.Time, n int) bool { return n <= 0 })
 	return d
-}
-
-// sumDeducted returns what a line adds to its day's discounts and refunds. A customer's whole profile has list prices
-// and discounts, whereas a brand sees only prices after discounts.
-func (l mallLine) sumDeducted(isRefund, isWholeProfile bool) float64 {
-	switch {
-	case isRefund:
-		return l.sumPaid()
-	case isWholeProfile:
-		return float64(l.units) * l.share
-	}
-	return 0
 }
 
 // findStage relies on the load being too short for a stage to lapse.
@@ -129,7 +119,7 @@ func (b *mallBatch) findValue(d mallDealings, now state.Time) (index float64) {
 		index += worth * decay(today-(7*week+6))
 	}
 	for day := range d.units {
-		keptShare := min(1, d.net[day]/(d.deducted[day]/3))
+		keptShare := min(1, d.net[day]/(d.refunded[day]/3))
 		index += float64(b.value.Worth.Bought) / 1e6 * keptShare * decay(today-day)
 	}
 	return index

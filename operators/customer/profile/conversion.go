@@ -33,6 +33,8 @@ type DayConversion struct {
 	Spent    state.Decimal        `v:"spent"`
 	Returned state.Decimal        `v:"returned"`
 	Refunded state.Decimal        `v:"refunded"` // the part of Returned whose facts named their purchase
+
+	Discounted state.Decimal `v:"discounted" since:"feature.EarnedValue" rare:"true"` // as in [Purchase]
 }
 
 func (d *DayConversion) compareKey(o *DayConversion) int {
@@ -41,6 +43,7 @@ func (d *DayConversion) compareKey(o *DayConversion) int {
 
 func (d *DayConversion) mergeFrom(o *DayConversion) {
 	d.Spent, d.Returned, d.Refunded = saturatingAdd(d.Spent, o.Spent), saturatingAdd(d.Returned, o.Returned), saturatingAdd(d.Refunded, o.Refunded)
+	d.Discounted = saturatingAdd(d.Discounted, o.Discounted)
 }
 
 // maxConversions is how many entries are kept. Those that lack a rate are never dropped.
@@ -145,6 +148,9 @@ func (d *DayConversion) HoldAmounts(f *event.Fact, r *ValueRules) {
 	unconverted := &r.delta
 	unconverted.setToFact(f, r.level)
 	d.Spent, d.Returned, d.Refunded = unconverted.Spent, unconverted.Returned, unconverted.FirstRefund
+	for i := range unconverted.Purchases {
+		d.Discounted = saturatingAdd(d.Discounted, unconverted.Purchases[i].Discounted)
+	}
 }
 
 // ReleaseAmounts empties an entry that has got its rate. It adds to late what p lacks, to which the entry's
@@ -164,6 +170,7 @@ func (d *DayConversion) ReleaseAmounts(level uint8, p, late *PartialProfile) {
 // takeAmounts empties the entry, and returns its converted amounts as a partial that fits the days and brands of p.
 func (d *DayConversion) takeAmounts(p *PartialProfile, most state.Decimal) *PartialProfile {
 	spent, refunded := d.Rate.ApplyUpTo(d.Spent, most), d.Rate.ApplyUpTo(d.Refunded, most)
+	discounted := d.Rate.ApplyUpTo(d.Discounted, most)
 	late := &PartialProfile{Spent: spent, Returned: d.Rate.ApplyUpTo(d.Returned, most)}
 	if spent != 0 && slices.ContainsFunc(p.Days, func(x Days) bool { return x.countBetween(d.Day, d.Day+1) > 0 }) { // else a discount was taken back
 		late.Days, late.FirstSpent = []Days{daysWith(d.Day)}, spent
@@ -172,12 +179,14 @@ func (d *DayConversion) takeAmounts(p *PartialProfile, most state.Decimal) *Part
 		late.FirstRefundDay, late.FirstRefund = state.Time(d.Day)*state.Day, refunded
 	}
 	if spent != 0 || late.Returned != 0 {
-		late.Weeks = []Week{{Week: d.Day / daysPerWeek, Spent: spent, Refunded: refunded, Exchanged: late.Returned - refunded}}
+		late.Weeks = []Week{{Week: d.Day / daysPerWeek, Spent: spent, Refunded: refunded,
+			Exchanged: late.Returned - refunded, Discounted: discounted}}
 	}
 	// Only a day's sum of its purchases' amounts is ever read, so any of its brands can carry them.
 	if i := slices.IndexFunc(p.Purchases, func(x Purchase) bool { return x.Day == d.Day }); i >= 0 {
-		late.Purchases = []Purchase{{Day: d.Day, Brand: p.Purchases[i].Brand, Spent: spent, Refunded: refunded}}
+		late.Purchases = []Purchase{{Day: d.Day, Brand: p.Purchases[i].Brand, Spent: spent, Refunded: refunded,
+			Discounted: discounted}}
 	}
-	d.Spent, d.Returned, d.Refunded = 0, 0, 0
+	d.Spent, d.Returned, d.Refunded, d.Discounted = 0, 0, 0, 0
 	return late
 }

@@ -20,3 +20,18 @@ func TestWaitingAmountsAreConvertedInFull(t *testing.T) {
 		}
 	}
 }
+
+func TestWaitingDiscountIsNoRefund(t *testing.T) {
+	r, sale := rules(), tillReceipt(0, 100, -90)
+	sale.Currency = "USD"
+	conversions := profile.Conversions{Home: "EUR"}
+	waiting := conversions.ConvertFact(&sale, r, func(string, int64) reference.Conversion { return reference.Conversion{} })
+	p, late := partial(r, *waiting.Fact), new(profile.PartialProfile)
+	conversions.Days[0].Rate = reference.Conversion{Source: 2 * state.One, Target: state.One}
+	conversions.Days[0].ReleaseAmounts(feature.EarnedValue, p, late)
+
+	got := profile.BuildProfile("c", []*profile.PartialProfile{p, late}, 0, r).Value.Index
+	if want := valueAtLastFact(factList{tillReceipt(0, 5)}, r, r).Value.Index; got != want {
+		t.Errorf("index = %s; want %s, as for the lower price", got, want)
+	}
+}

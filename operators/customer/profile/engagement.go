@@ -104,7 +104,7 @@ func (p *PartialProfile) addItem(f *event.Fact, item *event.FactItem, d engageme
 	spent := state.Decimal(0)
 	switch {
 	case item.Amount <= 0 && isDiscount(f, item, d):
-		p.addDiscount(f, d, amount)
+		p.addDiscount(f, d, amount, level)
 		return
 	case d == bought:
 		p.Days = addEntry(p.Days, daysWith(dayOf(f.Time)))
@@ -140,21 +140,26 @@ func isDiscount(f *event.Fact, item *event.FactItem, d engagement) bool {
 }
 
 // addDiscount books a discount as a refund without units, and one that is taken back as spending, so that no
-// sum is negative.
-func (p *PartialProfile) addDiscount(f *event.Fact, d engagement, amount state.Decimal) {
+// sum is negative. Either way, both the spending and the refunds of the purchase day exceed what was really paid and
+// refunded by that amount, which Discounted records.
+func (p *PartialProfile) addDiscount(f *event.Fact, d engagement, amount state.Decimal, level uint8) {
 	day := dayOf(cmp.Or(f.Ordered, f.Time))
+	var discounted state.Decimal
+	if level >= feature.EarnedValue && (d == bought || f.Ordered != 0) {
+		discounted = amount
+	}
 	switch {
 	case d == bought:
 		p.Returned = saturatingAdd(p.Returned, amount)
 		p.FirstRefundDay, p.FirstRefund = state.Time(day)*state.Day, p.Returned
-		p.Purchases = addEntry(p.Purchases, Purchase{Day: day, Refunded: amount})
-		p.Weeks = addEntry(p.Weeks, Week{Week: day / daysPerWeek, Refunded: amount})
+		p.Purchases = addEntry(p.Purchases, Purchase{Day: day, Refunded: amount, Discounted: discounted})
+		p.Weeks = addEntry(p.Weeks, Week{Week: day / daysPerWeek, Refunded: amount, Discounted: discounted})
 	case IsRefund(f):
 		p.Spent = saturatingAdd(p.Spent, amount)
-		p.Weeks = addEntry(p.Weeks, Week{Week: day / daysPerWeek, Spent: amount})
+		p.Weeks = addEntry(p.Weeks, Week{Week: day / daysPerWeek, Spent: amount, Discounted: discounted})
 		if f.Ordered != 0 {
 			p.Days, p.FirstSpent = addEntry(p.Days, daysWith(day)), p.Spent
-			p.Purchases = addEntry(p.Purchases, Purchase{Day: day, Spent: amount})
+			p.Purchases = addEntry(p.Purchases, Purchase{Day: day, Spent: amount, Discounted: discounted})
 		}
 	}
 }
@@ -195,6 +200,8 @@ type Week struct {
 	// The units of those refunds, and a bitmap of their days, whose lowest bit is the week's first day.
 	ExchangedUnits int64 `v:"exchanged_units" since:"feature.EarnedValue" rare:"true"`
 	ExchangeDays   int64 `v:"exchange_days" since:"feature.EarnedValue" rare:"true"`
+
+	Discounted state.Decimal `v:"discounted" since:"feature.EarnedValue" rare:"true"` // as in [Purchase]
 }
 
 const daysPerWeek = 7
@@ -240,6 +247,7 @@ func (w *Week) mergeFrom(o *Week) {
 	w.Recommended += o.Recommended
 	w.Spent = saturatingAdd(w.Spent, o.Spent)
 	w.Refunded = saturatingAdd(w.Refunded, o.Refunded)
+	w.Discounted = saturatingAdd(w.Discounted, o.Discounted)
 	if o.Exchanged != 0 || o.ExchangeDays != 0 {
 		w.mergeExchanges(o)
 	}

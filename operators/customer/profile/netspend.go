@@ -76,13 +76,15 @@ func (r *ValueRules) sumPaidDays(p *PartialProfile, today int64) (all, meanShare
 	for _, d := range p.Days {
 		for set := d.Set; set != 0; set &= set - 1 {
 			day := d.From*64 + int64(bits.TrailingZeros64(set))
-			var net, refunded state.Decimal
+			var net, refunded, discounted state.Decimal
 			for ; len(later) > 0 && later[0].Day <= day; later = later[1:] {
 				if later[0].Day == day {
 					net += later[0].Spent - later[0].Refunded
 					refunded = saturatingAdd(refunded, later[0].Refunded)
+					discounted = saturatingAdd(discounted, later[0].Discounted)
 				}
 			}
+			refunded = findMissing(refunded, discounted)
 			factor := r.findDecayFactor(today - day)
 			if net < r.scale.smallBasket && (factor != 0 || p.Returned != 0) {
 				unlisted.selectWeek(p, day/daysPerWeek)

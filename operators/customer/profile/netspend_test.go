@@ -163,11 +163,50 @@ func TestKeptGoodsKeepTheirPurchaseDay(t *testing.T) {
 	}
 }
 
-// A profile has no SKUs of refunds, so it cannot tell these two apart. The manual states this limit.
-func TestEvenExchangeCountsAsARefundOnTheSameDay(t *testing.T) {
-	r := rules()
-	if got := valueAtLastFact(factList{tillRefund(0, 100), tillReceipt(0, 100)}, r, r); got.Purchases != 0 {
-		t.Errorf("%d days; want 0", got.Purchases)
+// An even exchange brings in no money, whether or not the history has the first purchase.
+func TestEvenExchangeAddsNoPurchaseDay(t *testing.T) {
+	r, exchange := rules(), factList{tillRefund(9, 100), tillReceipt(9, 100)}
+	for _, before := range []factList{nil, {tillReceipt(0, 100)}} {
+		got := valueAtLastFact(slices.Concat(before, exchange), r, r)
+		if got.Purchases != int64(len(before)) {
+			t.Errorf("%d days; want %d", got.Purchases, len(before))
+		}
+	}
+}
+
+// A discount line gives the same value as the lower price, also on days that the profile no longer lists.
+func TestDiscountCountsAsALowerPrice(t *testing.T) {
+	sale, r := tillReceipt, rules()
+	returnGoods := func(day int64, prices ...state.Decimal) event.Fact {
+		f := tillRefund(day+1, prices...)
+		f.Ordered = on(day)
+		return f
+	}
+	for _, test := range []struct {
+		name        string
+		round, like func(day int64) factList
+	}{
+		{"80 % off",
+			func(d int64) factList { return factList{sale(d, 100, -80)} },
+			func(d int64) factList { return factList{sale(d, 20)} }},
+		{"95 % off",
+			func(d int64) factList { return factList{sale(d, 100, -95)} },
+			func(d int64) factList { return factList{sale(d, 5)} }},
+		{"one of two items comes back with its discount",
+			func(d int64) factList { return factList{sale(d, 100, 100, -160), returnGoods(d, 100, -80)} },
+			func(d int64) factList { return factList{sale(d, 20, 20), returnGoods(d, 20)} }},
+		{"only shipping is left",
+			func(d int64) factList { return factList{sale(d, 200, -100, 5), returnGoods(d, 200, -100)} },
+			func(d int64) factList { return factList{sale(d, 100, 5), returnGoods(d, 100)} }},
+	} {
+		for _, rounds := range []int64{6, int64(2 * profile.Limits.Purchases)} {
+			got := valueAtLastFact(repeatFacts(rounds, 3, test.round), r, r)
+			want := valueAtLastFact(repeatFacts(rounds, 3, test.like), r, r)
+			if got.Purchases != want.Purchases || got.Value.Index != want.Value.Index {
+				t.Errorf("%s, %d times: %d days, index %s; want %d, %s",
+					test.name, rounds, got.Purchases, got.Value.Index, want.Purchases, want.Value.Index)
+			}
+		}
 	}
 }
 

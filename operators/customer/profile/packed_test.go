@@ -65,6 +65,14 @@ func TestPackedLayouts(t *testing.T) {
 			01 0161 0162 0102`},
 		{"time zone", (&PartialProfile{Newest: 9, Timezone: "a", TimezoneAt: 7}).pack(nil),
 			"00 090909 000000000000000000 0000000000000000 00000000000000 0161 02"},
+		{"discounts", (&PartialProfile{
+			Purchases: []Purchase{{Spent: 1, Refunded: 2, Discounted: 3}},
+			Weeks:     []Week{{Spent: 1, Refunded: 1, Exchanged: 4, Discounted: 5}},
+		}).pack(nil), `
+			00 000000 000000000000000000 0000000000000000 0000
+			01 00 000000 fffeffffffffffffff 02 03
+			01 00000000000000 fffeffffffffffffff fffeffffffffffffff 04 05
+			000000`},
 		{"goods", goods.pack(nil), "01 0161 0162 0163 01020304050607 01 0809  01 0163 01020304050607"},
 		{"fact", journal, factGoods + `
 			2900 04050607 010809

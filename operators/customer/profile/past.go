@@ -127,6 +127,7 @@ func (p *Past) recallPurchases(whole *PartialProfile) {
 		if i, known := findEntry(p.sum.Purchases, &x); known {
 			kept := &p.sum.Purchases[i]
 			x.Units, x.Spent, x.Refunded = x.Units-kept.Units, findMissing(x.Spent, kept.Spent), findMissing(x.Refunded, kept.Refunded)
+			x.Discounted = findMissing(x.Discounted, kept.Discounted)
 		}
 		x.packed = ""
 		if x.Units != 0 || x.Spent|x.Refunded != 0 {
@@ -173,6 +174,7 @@ func (w *Week) subtract(o *Week) Week {
 		Visited: max(0, w.Visited-o.Visited), Tried: max(0, w.Tried-o.Tried), Recommended: max(0, w.Recommended-o.Recommended),
 		Spent: findMissing(w.Spent, o.Spent), Refunded: findMissing(w.Refunded, o.Refunded), Exchanged: findMissing(w.Exchanged, o.Exchanged),
 		ExchangedUnits: max(0, w.ExchangedUnits-o.ExchangedUnits), ExchangeDays: w.ExchangeDays &^ o.ExchangeDays,
+		Discounted: findMissing(w.Discounted, o.Discounted),
 	}
 }
 

@@ -22,6 +22,9 @@ type Purchase struct {
 	Spent    state.Decimal `v:"spent"`
 	Refunded state.Decimal `v:"undone"`
 
+	// Discounted is the part of both Spent and Refunded that was never paid; see [PartialProfile.addDiscount].
+	Discounted state.Decimal `v:"discounted" since:"feature.EarnedValue" rare:"true"`
+
 	packed packedEntry
 }
 
@@ -50,6 +53,7 @@ func (x *Purchase) mergeFrom(o *Purchase) {
 	x.Last, x.packed = max(x.Last, o.Last), ""
 	x.Units += o.Units
 	x.Spent, x.Refunded = saturatingAdd(x.Spent, o.Spent), saturatingAdd(x.Refunded, o.Refunded)
+	x.Discounted = saturatingAdd(x.Discounted, o.Discounted)
 }
 
 func (x *Purchase) ageAndSize() (state.Time, int) { return state.Time(x.Day) * state.Day, len(x.Brand) }
@@ -111,13 +115,15 @@ func cutPurchases(list []Purchase, day int64) (before, rest []Purchase) {
 	return list[:n], list[n:]
 }
 
-// sumUnlisted returns a week's amounts without those of its kept purchases.
+// sumUnlisted returns a week's amounts after discounts, without those of its kept purchases.
 func (w *Week) sumUnlisted(kept []Purchase) (spent, refunded state.Decimal) {
-	spent, refunded = w.Spent, w.Refunded
+	spent, refunded, discounted := w.Spent, w.Refunded, w.Discounted
 	for i := range kept {
 		spent, refunded = findMissing(spent, kept[i].Spent), findMissing(refunded, kept[i].Refunded)
+		discounted = findMissing(discounted, kept[i].Discounted)
 	}
-	return spent, refunded
+	discounted = min(discounted, spent, refunded)
+	return spent - discounted, refunded - discounted
 }
 
 // dropRefunded returns p with fully refunded purchases reduced to interest. Those older than

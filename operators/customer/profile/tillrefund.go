@@ -101,6 +101,7 @@ func (p *PartialProfile) deductReturnedDiscounts() {
 		}
 		discounts := min(w.Exchanged, findMissing(w.sumUnlisted(p.findPurchases(from, daysPerWeek))))
 		w.Exchanged, w.Refunded = w.Exchanged-discounts, saturatingAdd(w.Refunded, discounts)
+		w.Discounted = saturatingAdd(w.Discounted, discounts)
 	}
 }
 
