@@ -131,10 +131,16 @@ func decodeUnusedCall(r wire.Record, call *analyticsCall) operators.Event {
 	if call.linksUser && r.CanLink() {
 		link := *call
 		link.analyticsEvent = analyticsEvent{name: ruleTogether, eventType: linkType}
-		if call.name != "page_view" { // page pings are frequent, and only repeat the zone
+		if !call.isView() { // page pings are frequent, and only repeat the zone
 			link.timezone = ""
 		}
 		e, code := r.DecodeTranslation(link.translateSubject(0))
+		if code == "" && e.Reject == nil {
+			return e
+		}
+	}
+	if call.isView() && call.hasZoneToReport(r) {
+		e, code := r.DecodeTranslation(call.linkUserToItself().translateSubject(0))
 		if code == "" && e.Reject == nil {
 			return e
 		}

@@ -66,3 +66,18 @@ func isSegmentServer(root, context document.Loose) bool {
 func (c *analyticsCall) hasZoneToReport(r wire.Record) bool {
 	return c.timezone != "" && r.HasLevel(feature.CustomerZones) && timezone.FindReported(c.timezone) != ""
 }
+
+// isView reports whether a call is a page or screen view.
+func (c *analyticsCall) isView() bool {
+	return c.name == "page" || c.name == "screen" || c.name == "page_view"
+}
+
+// linkUserToItself returns a call that only reports the time zone of a view's user. A shop's own server often sends
+// the other events, without a zone. An anonymous view gives an invalid link, so that it creates no customer.
+func (c *analyticsCall) linkUserToItself() *analyticsCall {
+	link := *c
+	link.analyticsEvent, link.linksItself = analyticsEvent{name: ruleTogether, eventType: linkType}, true
+	isAnonymous := func(id rawIdentifier) bool { return id.typ != "account" }
+	link.identifiers = slices.DeleteFunc(slices.Clone(c.identifiers), isAnonymous)
+	return &link
+}
