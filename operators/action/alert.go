@@ -131,6 +131,10 @@ const ReasonResolved = "resolved"
 // regroupingKinds are the triggers that can follow a merge or a split, which may change the consents.
 var regroupingKinds = []string{"customer.regrouped", "customer.value", "identity.linked"}
 
+func isRegrouping(c operators.Context, e *event.ActionTriggered) bool {
+	return slices.Contains(regroupingKinds, e.Trigger.Kind) && isProfileOf(&e.Portrait, c.Key())
+}
+
 // endOutdatedOffers withdraws the offers that a trigger makes obsolete.
 func (o *Operator) endOutdatedOffers(c operators.Context, e *event.ActionTriggered) {
 	if o.alerts.Count(c)+o.reminders.Count(c)+o.relatedIDs.Count(c)+o.feedback.Count(c) == 0 {
@@ -150,7 +154,7 @@ func (o *Operator) endOutdatedOffers(c operators.Context, e *event.ActionTrigger
 		ended.Reason, ended.Case = ReasonResolved, e.Trigger.Case
 	case kind == "consent.changed":
 		ended.Reason, ended.Consents = ReasonConsent, e.Portrait.Consents
-	case slices.Contains(regroupingKinds, kind) && c.Level() >= feature.Subjects && isProfileOf(&e.Portrait, c.Key()):
+	case isRegrouping(c, e) && c.Level() >= feature.Subjects:
 		ended.Reason, ended.Consents = ReasonConsent, e.Portrait.Consents
 		if !slices.ContainsFunc(ended.Consents, func(x event.Consent) bool { return !x.Granted }) {
 			o.withdrawAlerts(c, &ended) // a merge without a withdrawal takes no consent from the aliases
@@ -178,7 +182,9 @@ func (o *Operator) endOffers(c operators.Context, e *event.OffersEnded) {
 	o.withdrawAlerts(c, e)
 	o.dropOutdatedDeferrals(c, e)
 	if len(e.SKUs) > 0 {
-		o.stopAwaiting(c, func(r *event.Reminder) bool { return openStyles(o).isAwaitingAny(c, r, e.SKUs) })
+		o.stopAwaiting(c, func(r *event.Reminder) bool {
+			return !isRecalledFromBefore(e, r.Trigger.Time) && openStyles(o).isAwaitingAny(c, r, e.SKUs)
+		})
 	}
 	passed := *e
 	passed.Names = append(slices.Clip(e.Names), c.Key())
@@ -229,6 +235,9 @@ func (o *Operator) withdrawalReason(r operators.Reader, a *Alert, e *event.Offer
 			return ReasonResolved
 		}
 	case OutcomeBought:
+		if isRecalledFromBefore(e, max(a.Time, a.Trigger.Time)) {
+			return ""
+		}
 		if marketing && (about == "" || o.isBoughtIn(r, about, e.SKUs) ||
 			openStyles(o).isOfferedStyleIn(r, &a.Offer.Facts, e.SKUs)) {
 			return OutcomeBought

@@ -132,9 +132,6 @@ func (tx *txn) isPriorWorthIt(x *candidate) bool {
 	return computePriority(&score) >= tx.actions.Nothing
 }
 
-// visitSource marks the triggers that are derived from beacon pings. Customers who arrive together share their ids.
-const visitSource = "visit"
-
 // drawLot returns an evenly distributed number from 0 to below 1. It comes from the trigger's id, so replicas,
 // replays and backtests draw the same.
 //
@@ -146,7 +143,7 @@ func (tx *txn) drawLot() state.Decimal {
 		id = id[:strings.LastIndexByte(strings.TrimSuffix(id, "\x00"), 0)+1]
 	}
 	h := lotHash(fnvOffset).addText(t.Kind).addText(t.Source).addText(id).addText(tx.onlyRule)
-	if id == "" || t.Source == visitSource {
+	if t.HasSharedID() {
 		h = h.addText(tx.r.Key()).addNumber(uint64(t.Time))
 	}
 	var repeated uint64

@@ -8,7 +8,7 @@
 // postpone an offer (quiet.go). No stock is ever held.
 //
 // The propensity comes from the rule's model in package response. features.go describes a candidate to that model,
-// and feedback.go tells it what became of each offer.
+// and feedback.go tells it what became of each offer. recall.go finds the responses that a merge reveals.
 //
 // Consent, quiet hours, open cases, caps and hold-outs are never violated (eligibility.go). They are
 // checked at the time of the offer, in the customer's time zone, and across all their ids

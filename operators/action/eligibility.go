@@ -76,7 +76,26 @@ func (tx *txn) findQuietEnd() (wait, jitter state.Time) {
 	if awake == 0 { // always quiet
 		return state.Day, 0
 	}
-	return state.Time((until-minute+day)%day) * state.Minute, tx.now % min(state.Hour, awake)
+	wait = state.Time((until-minute+day)%day) * state.Minute
+	if tx.level >= feature.DeferredOffers {
+		wait = tx.allowForClockChange(wait, until)
+	}
+	return wait, tx.now % min(state.Hour, awake)
+}
+
+// allowForClockChange corrects the wait for a local minute of the day, if daylight saving time begins or ends meanwhile.
+// It keeps the wait if the clocks skip that minute.
+func (tx *txn) allowForClockChange(wait state.Time, until int64) state.Time {
+	const day = 24 * 60
+	zone := tx.timeZone()
+	_, reached := tx.zones.LocalTime(zone, tx.now+wait)
+	shift := (reached-until+day+day/2)%day - day/2
+	corrected := wait - state.Time(shift)*state.Minute
+	_, reached = tx.zones.LocalTime(zone, tx.now+corrected)
+	if reached != until || corrected <= 0 {
+		return wait
+	}
+	return corrected
 }
 
 // reachedCap returns the first cap that blocks a rule, or "".

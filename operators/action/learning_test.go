@@ -28,6 +28,7 @@ type campaign struct {
 	triggers   int
 	offers     []campaignOffer
 	suppressed []*event.ActionSuppressed
+	withdrawn  []*event.ActionWithdrawn
 }
 
 type campaignOffer struct {
@@ -47,6 +48,8 @@ func startCampaign(t *testing.T, level uint64, groups int) *campaign {
 			c.offers = append(c.offers, campaignOffer{e, r.ID, r.Time})
 		case *event.ActionSuppressed:
 			c.suppressed = append(c.suppressed, e)
+		case *event.ActionWithdrawn:
+			c.withdrawn = append(c.withdrawn, e)
 		}
 	}
 	return c
@@ -375,6 +378,52 @@ func TestRuleThatLosesToNothingIsReportedAndRetried(t *testing.T) {
 		checkProbabilities(t, offers, 500, map[string]float64{"coupon": 0.08})
 		if len(offers)+len(c.suppressed) != 500 || c.suppressed[0].Reason != action.ReasonNotWorthIt {
 			t.Errorf("level %d: %d offers and %d suppressions; want 500 together", level, len(offers), len(c.suppressed))
+		}
+	}
+}
+
+func TestCustomersWithTheSameSessionDrawApart(t *testing.T) {
+	for _, source := range []string{event.SourceSession, event.SourceVisit} {
+		c := runRules(t, newRule("best", 50), newRule("other", 1))
+		explored := 0
+		for _, offer := range c.sendScans(500, func(e *event.ActionTriggered) {
+			e.Trigger.Source, e.Trigger.ID = source, "web@noon"
+		}) {
+			if offer.Rule == "other" {
+				explored++
+			}
+		}
+		if explored < 8 || explored > 35 {
+			t.Errorf("%s: %d of 500 offers explore; want about 20", source, explored)
+		}
+	}
+}
+
+// A customer buys under another id, which is merged only afterwards.
+func TestMergeRevealsAResponse(t *testing.T) {
+	for _, x := range []struct {
+		name, survivor, alias string
+		bought                state.Time
+		responses             state.Decimal
+	}{
+		{"the offer's id survives", "ann", "card", noon + state.Minute, state.One},
+		{"the purchase's id survives", "card", "ann", noon + state.Minute, state.One},
+		{"the purchase is older than the offer", "card", "ann", noon - state.Minute, 0},
+	} {
+		c := runRules(t, newRule("coupon", 20))
+		c.sendTrigger("ann", "code.scanned")
+		c.passTime(2 * state.Minute)
+		c.sendTrigger("card", "sale.completed", buySKU("cup", x.bought))
+		c.sendEvent("customer.succeeded", &event.CustomerSucceeded{Customer: x.survivor, Former: x.alias, Version: 1})
+		c.sendTrigger(x.survivor, "customer.regrouped", func(e *event.ActionTriggered) {
+			e.Portrait.Purchases = 1
+			e.Portrait.Bought = []event.Interest{{SKU: "cup", Bought: 1, LastBought: x.bought}}
+		})
+		c.passTime(state.Hour)
+		m := c.readModel("coupon")
+		if m.Offers != state.One || m.Responses != x.responses || len(c.withdrawn) != int(x.responses/state.One) {
+			t.Errorf("%s: %s offers, %s responses, %d withdrawals; want 1, and %s of the others",
+				x.name, m.Offers, m.Responses, len(c.withdrawn), x.responses)
 		}
 	}
 }

@@ -102,6 +102,9 @@ type Head struct {
 	New              int64           `v:"new"`   // of those, neither bought nor seen before
 	Late             int64           `v:"late"`  // triggers that came too late
 	Zone             string          `v:"zone"`  // the customer's last time zone
+
+	// HasNewAlias is set from a merge until the merged profile arrives; see recall.go.
+	HasNewAlias bool `v:"has_new_alias" since:"feature.ResponseModels" rare:"true"`
 }
 
 // Waiting is a trigger that waits for the stock of some SKUs, or for contacts that

@@ -3,6 +3,7 @@ package action_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -154,4 +155,29 @@ func TestDeferredOfferHasTheUsualTimeForAResponse(t *testing.T) {
 	if m := c.readModel("coupon"); m.Offers != state.One || m.Responses != state.One {
 		t.Errorf("offers, responses = %s, %s; want 1, 1", m.Offers, m.Responses)
 	}
+}
+
+func TestDeferralFollowsAClockChange(t *testing.T) {
+	for evening, want := range map[string]string{ // 22:00 and 08:00 in New York
+		"2026-11-01T02:00:00Z": "2026-11-01T13:00:00Z",
+		"2027-03-14T03:00:00Z": "2027-03-14T12:00:00Z",
+	} {
+		from, until := parseTime(t, evening), parseTime(t, want)
+		c := runRules(t, newLastingRule("coupon", 20, until-from+30*state.Minute))
+		c.passTime(from - c.rig.Now())
+		c.sendTrigger("ann", "code.scanned", func(e *event.ActionTriggered) { e.Portrait.Timezone = "America/New_York" })
+		c.passTime(state.Day)
+		if len(c.offers) != 1 || c.offers[0].time < until || len(c.suppressed) != 1 {
+			t.Errorf("trigger at %s: offers = %+v, after %d suppressions; want one from %s on, after 1",
+				evening, c.offers, len(c.suppressed), want)
+		}
+	}
+}
+
+func parseTime(t *testing.T, text string) state.Time {
+	parsed, err := time.Parse(time.RFC3339, text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return state.Time(parsed.UnixMicro())
 }

@@ -37,6 +37,7 @@ func (o *Operator) recordSuccession(c operators.Context, e *event.CustomerSuccee
 	x.Alias = !former && !e.Split
 	o.storeRelatedID(c, other, x)
 	if x.Alias {
+		head.HasNewAlias = c.Level() >= feature.ResponseModels
 		o.reportActive(c, &head)
 	}
 	if former == e.Split {

@@ -107,6 +107,13 @@ func (o *Operator) recordTrigger(c operators.Context, head *Head, e *event.Actio
 		}
 	}
 	o.endOutdatedOffers(c, e)
+	if head.HasNewAlias && isRegrouping(c, e) {
+		head.HasNewAlias = false
+		o.heads.Set(c, "", *head)
+		for _, ended := range recallPurchases(c, e) {
+			o.endOffers(c, &ended)
+		}
+	}
 	if slices.Contains(refundKinds, e.Trigger.Kind) {
 		for item := range e.Trigger.Goods {
 			o.dropReturnedItem(c, e.Trigger.Order, item.SKU)

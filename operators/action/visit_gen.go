@@ -311,12 +311,21 @@ func (x *Head) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).String(x.SurvivorID).Int(x.Version).Int(x.SeenVersion).Int(x.PendingHandovers).
 			Structs(e, len(x.Contacts), func(i int) state.Visitable { return &x.Contacts[i] }).Int(x.Items).Int(x.New).Int(x.Late).String(x.Zone))
+		if e.Level() >= feature.ResponseModels && (x.HasNewAlias) {
+			e.End(e.Fields(1).Bool(x.HasNewAlias))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.SurvivorID).Int(&x.Version).Int(&x.SeenVersion).Int(&x.PendingHandovers)
 		state.VisitStructs(v, "contacts", &x.Contacts)
 		d.Fields(4).Int(&x.Items).Int(&x.New).Int(&x.Late).String(&x.Zone)
+		if d.Level() >= feature.ResponseModels && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.HasNewAlias)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(69+len(x.SurvivorID)+len(x.Zone)).AddStructs(len(x.Contacts), func(i int) state.Visitable { return &x.Contacts[i] })
+		if b.Level() >= feature.ResponseModels && (x.HasNewAlias) {
+			b.Add(1)
+		}
 	} else {
 		v.String("heir", &x.SurvivorID)
 		v.Int("version", &x.Version)
@@ -327,6 +336,9 @@ func (x *Head) Visit(v state.Visitor) {
 		v.Int("new", &x.New)
 		v.Int("late", &x.Late)
 		v.String("zone", &x.Zone)
+		if v.Level() >= feature.ResponseModels && state.VisitsRare(v, x.HasNewAlias) {
+			v.Bool("has_new_alias", &x.HasNewAlias)
+		}
 	}
 }
 

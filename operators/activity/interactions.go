@@ -247,7 +247,7 @@ func (o *Interactions) emitSessions(c operators.Context, channel string, row *Se
 		}
 		o.Activity.Emit(c, c.Key(), &event.ActivityRecorded{Identifiers: []event.Identifier{event.IdentifierOf(c.Key())}, Fact: event.Fact{
 			Kind: event.FactSessionEnded, Time: s.From, Until: s.Until, Quantity: s.Count, Channel: channel,
-			Source: "trail", ID: channel + "@" + s.From.String()}})
+			Source: event.SourceSession, ID: channel + "@" + s.From.String()}})
 	}
 }
 

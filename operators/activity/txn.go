@@ -210,7 +210,7 @@ func (tx *txn) storeStay(t *Track, s *Stay) {
 }
 
 // visitSource is the source of facts that are derived from many events.
-const visitSource = "visit"
+const visitSource = event.SourceVisit
 
 // emitArrival reports a provisional arrival at once, attributed to the current event.
 func (tx *txn) emitArrival(t *Track, since state.Time) {

@@ -339,4 +339,6 @@ type OffersEnded struct {
 	Names    []string  `v:"names"` // aliases that forwarded it
 
 	Bought state.Time `v:"bought" since:"feature.ResponseModels" rare:"true"` // the purchase's event time
+	// IsRecalled is set for a purchase from before a merge. It ends only the offers that are older than the purchase.
+	IsRecalled bool `v:"is_recalled" since:"feature.ResponseModels" rare:"true"`
 }

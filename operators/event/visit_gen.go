@@ -533,8 +533,8 @@ func (x *OffersEnded) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Reason).Strings(e, x.SKUs).String(x.Case).Structs(e, len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }).
 			Strings(e, x.Causes).Strings(e, x.Names))
-		if e.Level() >= feature.ResponseModels && (x.Bought != 0) {
-			e.End(e.Fields(1).Int(int64(x.Bought)))
+		if e.Level() >= feature.ResponseModels && (x.Bought != 0 || x.IsRecalled) {
+			e.End(e.Fields(2).Int(int64(x.Bought)).Bool(x.IsRecalled))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Reason)
@@ -544,13 +544,13 @@ func (x *OffersEnded) Visit(v state.Visitor) {
 		state.VisitStrings(v, "causes", &x.Causes)
 		state.VisitStrings(v, "names", &x.Names)
 		if d.Level() >= feature.ResponseModels && d.VisitsRare(false) {
-			d.Fields(1).Int((*int64)(&x.Bought))
+			d.Fields(2).Int((*int64)(&x.Bought)).Bool(&x.IsRecalled)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(30+len(x.Reason)+len(x.Case)).AddStrings(x.SKUs).AddStructs(len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }).AddStrings(x.Causes).
 			AddStrings(x.Names)
-		if b.Level() >= feature.ResponseModels && (x.Bought != 0) {
-			b.Add(9)
+		if b.Level() >= feature.ResponseModels && (x.Bought != 0 || x.IsRecalled) {
+			b.Add(10)
 		}
 	} else {
 		v.String("reason", &x.Reason)
@@ -559,8 +559,9 @@ func (x *OffersEnded) Visit(v state.Visitor) {
 		state.VisitStructs(v, "consents", &x.Consents)
 		state.VisitStrings(v, "causes", &x.Causes)
 		state.VisitStrings(v, "names", &x.Names)
-		if v.Level() >= feature.ResponseModels && state.VisitsRare(v, x.Bought != 0) {
+		if v.Level() >= feature.ResponseModels && state.VisitsRare(v, x.Bought != 0 || x.IsRecalled) {
 			v.Time("bought", &x.Bought)
+			v.Bool("is_recalled", &x.IsRecalled)
 		}
 	}
 }
