@@ -47,7 +47,11 @@ var offers = &measure{
 	limits:   offerLimits,
 	begin: func(s *scan, r operators.Reader) (readKey, error) {
 		s.warnIfNotUpgraded(r, feature.ResponseModels)
-		return readRows(s, "days", func(_ operators.Reader, d *response.DaySum) { s.addOffers(d) }), nil
+		days := findTable[response.DaySum](s.plan, s.measure.stage, "days")
+		return func(r operators.Reader) error {
+			s.scanOfferSums(r, days, func(d *response.DaySum) { s.addOffers(d) })
+			return nil
+		}, nil
 	},
 }
 
@@ -80,6 +84,20 @@ func describeOffers(d *response.DaySum) *fact {
 	return f
 }
 
+// scanOfferSums visits a key's sums of the period, unless the question is about another rule.
+func (s *scan) scanOfferSums(r operators.Reader, table operators.Table[response.DaySum], visit func(*response.DaySum)) {
+	if rule := s.filters[byRule]; rule != "" && !strings.HasPrefix(r.Key(), response.KeyPrefix(rule)) {
+		return
+	}
+	table.ScanFrom(r, "", s.From, func(_ string, d *response.DaySum) bool { // a row's key begins with its day
+		if !s.hasDay(d.Day) {
+			return false
+		}
+		visit(d)
+		return true
+	})
+}
+
 // addOffers adds a day's sum to its row, and returns that row. It returns nil if the sum is filtered out.
 func (s *scan) addOffers(d *response.DaySum) *row {
 	x := s.ensureRow(describeOffers(d))
@@ -102,20 +120,19 @@ func readOfferGroups(s *scan, r operators.Reader) (readKey, error) {
 	}
 	return func(r operators.Reader) error {
 		model := models.Get(r, r.Key())
-		groups.Scan(r, "", func(_ string, d *response.DaySum) bool {
-			if d.Feature.Value == statistics.Other { // it may hold offers with the value that the question asks for
+		s.scanOfferSums(r, groups, func(d *response.DaySum) {
+			if d.IsOverflow { // it may hold offers with the value that the question asks for
 				f := describeOffers(d)
 				s.deriveDimensions(f)
 				hasOverflowed = hasOverflowed || s.admits(f, []dimension{byFeatureValue})
 			}
 			x := s.addOffers(d)
 			if x == nil {
-				return true
+				return
 			}
 			if effect := findEffect(model, d.Feature); effect != nil {
 				x.add(sumEffect.plus(int64(effect.Change)*d.Offers), sumModelled.plus(d.Offers))
 			}
-			return true
 		})
 		return nil
 	}, nil

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -271,31 +272,161 @@ func TestOfferReportsWarnBelowTheirLevelAndRefuseBrands(t *testing.T) {
 	}
 }
 
-func TestInventedCategoriesAreSummedAsOther(t *testing.T) {
+// openLearnerShop takes observations in place of offers.
+func openLearnerShop(t *testing.T) *offerShop {
 	plan := storytest.CutPlan(t, &customerfeature.Feature{}, []string{"reference", "policy", "inventory", "action",
 		"alert", "propensity", "bestseller", "response"}, func(b *topology.Builder) {
-		topology.FeedPort(b, "offers", "response<response.observed", func(*response.Observation) string { return "rule" })
+		topology.FeedPort(b, "offers", "response<response.observed",
+			func(e *response.Observation) string { return response.Key(e.Rule, e.Action) })
 	})
 	rig, err := operatortest.NewRigAt(feature.Newest, 1, plan, 20_000*state.Day)
 	check(t, err)
-	observe := func(features ...response.Feature) {
-		e := &response.Observation{Rule: "poster", Features: features, Offered: rig.Now(), Counted: rig.Now(), Offers: 1}
-		_, err := rig.Tell("response.observed", e, operatortest.Envelope{})
-		check(t, err)
-	}
+	return &offerShop{marketingShop: &marketingShop{shop: &shop{rig, t, plan}}}
+}
+
+func (m *offerShop) observe(e response.Observation) {
+	m.t.Helper()
+	e.Rule, e.Offered, e.Counted = cmp.Or(e.Rule, "poster"), cmp.Or(e.Offered, m.Now()), m.Now()
+	_, err := m.Tell("response.observed", &e, operatortest.Envelope{})
+	check(m.t, err)
+}
+
+func nameCategory(value string) []response.Feature {
+	return []response.Feature{{Name: response.FeatureCategory, Value: value}}
+}
+
+// fillGroups counts an offer for each of the categories 0, 1 and so on, until the rule has no more room.
+func (m *offerShop) fillGroups() {
 	// No real offer has several categories, but that fills the table sooner.
 	var categories []response.Feature
 	for i := range response.MaxGroupSums {
-		categories = append(categories, response.Feature{Name: response.FeatureCategory, Value: fmt.Sprint(i)})
+		categories = append(categories, nameCategory(fmt.Sprint(i))...)
 	}
 	for some := range slices.Chunk(categories, 50) {
-		observe(some...)
+		m.observe(response.Observation{Features: some, Offers: 1})
 	}
+}
+
+// listGroupSums returns the offers and responses of some categories as they are stored, since reports hide small rows.
+func (m *offerShop) listGroupSums(values ...string) string {
+	var sums []string
+	check(m.t, m.Rows("response", response.Key("poster", ""), func(_ *state.Table, _ string, row state.Visitable) {
+		if d, isSum := row.(*response.DaySum); isSum && slices.Contains(values, d.Feature.Value) {
+			sums = append(sums, fmt.Sprintf("%s:%d/%d", d.Feature.Value, d.Responses, d.Offers))
+		}
+	}))
+	slices.Sort(sums)
+	return strings.Join(sums, " ")
+}
+
+func TestCorrectionFindsTheRowOfItsOffer(t *testing.T) {
+	m := openLearnerShop(t)
+	m.fillGroups()
+	for range 3 {
+		m.observe(response.Observation{Features: nameCategory("new"), Offers: 1})
+	}
+	for _, voided := range []string{"0", "1", "2", "3"} { // this makes room
+		m.observe(response.Observation{Features: nameCategory(voided), Offers: -1})
+	}
+	for _, step := range []struct {
+		change response.Observation
+		want   string
+	}{
+		{response.Observation{Offers: -1}, "(other):0/2"},
+		{response.Observation{Responses: 1}, "(other):1/2"},
+		{response.Observation{Offers: 1}, "(other):1/3"},
+		{response.Observation{Offers: -1, Responses: -1}, "(other):0/2"},
+		{response.Observation{Offers: 1, Offered: m.Now() - state.Day}, "(other):0/2 new:0/1"},
+	} {
+		step.change.Features = nameCategory("new")
+		m.observe(step.change)
+		if got := m.listGroupSums("new", "(other)"); got != step.want {
+			t.Fatalf("sums after %+v = %s; want %s", step.change, got, step.want)
+		}
+	}
+}
+
+func TestCategoryNamedOtherIsNoOverflow(t *testing.T) {
+	m := openLearnerShop(t)
+	for _, value := range []string{"(other)", "new"} {
+		m.observe(response.Observation{Features: nameCategory(value), Offers: 1})
+	}
+	if got, want := m.listGroupSums("new", "(other)"), "(other):0/1 new:0/1"; got != want {
+		t.Errorf("sums = %s; want %s", got, want)
+	}
+	if got := m.askOffers(Question{Measure: "offer-groups"}).Warnings; strings.Contains(fmt.Sprint(got), "Further") {
+		t.Errorf("warnings = %q; want none of the limit", got)
+	}
+}
+
+// rowCountingView counts the rows that a report scans.
+type rowCountingView struct {
+	offerView
+	rows *int
+}
+
+func (v rowCountingView) OpenView(context.Context, connectors.Consistency) (connectors.View, error) {
+	return v, nil
+}
+
+func (v rowCountingView) ScanStage(ctx context.Context, stage string, progress func(int, int),
+	fn func(operators.Reader) error) error {
+	return v.offerView.ScanStage(ctx, stage, progress, func(r operators.Reader) error {
+		return fn(rowCountingReader{r, v.rows})
+	})
+}
+
+type rowCountingReader struct {
+	operators.Reader
+	rows *int
+}
+
+func (r rowCountingReader) ScanRows(t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
+	r.Reader.ScanRows(t, prefix, from, func(row string, value state.Visitable) bool {
+		*r.rows++
+		return fn(row, value)
+	})
+}
+
+func TestOfferReportsReadOnlyTheirRuleAndPeriod(t *testing.T) {
+	m := openLearnerShop(t)
+	for _, rule := range []string{"banner", "poster", "poster2"} {
+		for day := range state.Time(20) { // 2024-09-15 to 2024-10-04
+			m.observe(response.Observation{Rule: rule, Features: nameCategory("hats"), Offers: minGroupOffers,
+				Offered: m.Now() - day*state.Day})
+		}
+	}
+	poster := map[string]string{"rule": "poster"}
+	for _, test := range []struct {
+		q                  Question
+		wantDays, mostRows int // a scan sees one row after its period
+	}{
+		{Question{}, 60, 60},
+		{Question{Filters: poster}, 20, 20},
+		{Question{From: "2024-10-03"}, 6, 6},
+		{Question{Filters: poster, From: "2024-09-20", To: "2024-09-22"}, 3, 4},
+	} {
+		for measure, scans := range map[string]int{"offers": 1, "offer-groups": 2} { // the second is for the total
+			test.q.Measure, test.q.By = measure, []string{"rule", "day"}
+			view := rowCountingView{offerView{mallView{m.copyStages("response"), m.broadcasts}, m.Rig}, new(int)}
+			a, err := Compute(t.Context(), Source{m.plan, view}, test.q, nil)
+			check(t, err)
+			if len(a.Rows) != test.wantDays || *view.rows > scans*test.mostRows {
+				t.Errorf("%+v has %d rows from %d stored ones; want %d from at most %d",
+					test.q, len(a.Rows), *view.rows, test.wantDays, scans*test.mostRows)
+			}
+		}
+	}
+}
+
+func TestInventedCategoriesAreSummedAsOther(t *testing.T) {
+	m := openLearnerShop(t)
+	m.fillGroups()
+	observe := func(features ...response.Feature) { m.observe(response.Observation{Features: features, Offers: 1}) }
 	for range minGroupOffers {
 		observe(response.Feature{Name: response.FeatureCategory, Value: "new"},
 			response.Feature{Name: response.FeatureTier, Value: "gold"})
 	}
-	m := &offerShop{marketingShop: &marketingShop{shop: &shop{rig, t, plan}}}
 	other := m.askOffers(Question{Measure: "offer-groups", Filters: map[string]string{"feature_value": "(other)"}})
 	if len(other.Rows) != 1 || !strings.Contains(fmt.Sprint(other.Warnings), "Further categories") {
 		t.Errorf("rows = %v, warnings = %q; want the row (other) and its warning", other.Rows, other.Warnings)

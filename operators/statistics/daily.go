@@ -22,6 +22,11 @@ type Daily[R any] struct {
 	MaxRows       int              // 0: no limit
 	Overflow      func(details *R) // replaces the unbounded details, usually with [Other]
 	OverflowLabel string           // for [operators.CountForgotten]
+
+	// A full table gets room again when rows expire or become empty. A correction would then make a new row, although
+	// its event is in the overflow row. KeepsOverflowing prevents that: while an overflow row exists, it takes all new
+	// details that it stands for. No event's own details may have the key of an overflow row.
+	KeepsOverflowing bool
 }
 
 // Add updates the row that has the given details, whose figures must be zero. addFigures gets a copy of the stored
@@ -47,6 +52,11 @@ func addWithClaim[R comparable](c operators.Context, table operators.Table[R], d
 	table.Put(c, row, sum)
 }
 
+func (d *Daily[R]) formatOverflowKey(details R) string {
+	d.Overflow(&details)
+	return d.RowKey(&details)
+}
+
 // findRow returns the row for some details. If the table is full, it changes them to those of their overflow row.
 func findRow[R any](c operators.Context, table operators.Table[R], d *Daily[R], claimRow func() bool,
 	details *R) (row string, stored *R) {
@@ -56,6 +66,8 @@ func findRow[R any](c operators.Context, table operators.Table[R], d *Daily[R], 
 	switch {
 	case stored != nil:
 		hasRoom = true
+	case d.KeepsOverflowing && table.Stored(c, d.formatOverflowKey(*details)) != nil:
+		hasRoom = false
 	case claimRow != nil:
 		hasRoom = claimRow()
 	default:

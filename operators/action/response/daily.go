@@ -19,7 +19,7 @@ const (
 	// Beyond: Reports omit the day.
 	DaysKept = 400
 	// Limit (reports): Combinations of day and feature value in one action rule's totals.
-	// Beyond (forgets offer_details): Further categories and channels are summed as `(other)`.
+	// Beyond (forgets offer_details): Further categories and channels of that day are summed as `(other)`.
 	MaxGroupSums = 100_000 // anybody can make up a category or a channel
 )
 
@@ -30,14 +30,18 @@ type DaySum struct {
 	Day     string  `v:"day"`     // of the offer; see [Learner.findOfferDay]
 	Feature Feature `v:"feature"` // empty in the sum of all offers
 
+	IsOverflow bool `v:"is_overflow"` // it sums the values that had no room; a sender can name a category `(other)` too
+
 	Offers    int64         `v:"offers"`
 	Responses int64         `v:"responses"`
 	Predicted state.Decimal `v:"predicted"` // the sum of the offers' propensities
 }
 
+// formatRowKey begins with the day, so that a report can seek its period.
 func (s *DaySum) formatRowKey() string {
 	f := &s.Feature
-	hash := event.HashContent(nil, s.Rule, s.Action, f.Name, f.Value, strconv.FormatBool(f.IsTrait))
+	hash := event.HashContent(nil, s.Rule, s.Action, f.Name, f.Value, strconv.FormatBool(f.IsTrait),
+		strconv.FormatBool(s.IsOverflow))
 	return s.Day + operators.RowNumber(hash)
 }
 
@@ -45,8 +49,8 @@ func (s *DaySum) formatRowKey() string {
 var (
 	daySums     = statistics.Daily[DaySum]{RowKey: (*DaySum).formatRowKey}
 	limitedSums = statistics.Daily[DaySum]{
-		RowKey: (*DaySum).formatRowKey, MaxRows: MaxGroupSums, OverflowLabel: "offer_details",
-		Overflow: func(s *DaySum) { s.Feature.Value = statistics.Other },
+		RowKey: (*DaySum).formatRowKey, MaxRows: MaxGroupSums, OverflowLabel: "offer_details", KeepsOverflowing: true,
+		Overflow: func(s *DaySum) { s.Feature.Value, s.IsOverflow = statistics.Other, true },
 	}
 )
 

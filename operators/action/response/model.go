@@ -41,7 +41,10 @@ func compareFeatures(a, b *Feature) int {
 
 // Key returns the key of a rule's [Learner], which is also the row of its [Model]. A rule that gets another action
 // starts a new model.
-func Key(rule, action string) string { return "rule/" + rule + "/" + action }
+func Key(rule, action string) string { return KeyPrefix(rule) + action }
+
+// KeyPrefix returns what the keys of all actions of a rule begin with.
+func KeyPrefix(rule string) string { return "rule/" + rule + "/" }
 
 // Model is what has been learned about one rule. Its counts are weighted, so that old offers count less.
 type Model struct {

@@ -26,18 +26,19 @@ func (o *Learner) Declare(d *operators.Declaration) {
 
 func (x *DaySum) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(7).String(x.Rule).String(x.Action).String(x.Day).Struct(e, &x.Feature).Int(x.Offers).Int(x.Responses).Int(int64(x.Predicted)))
+		e.End(e.Fields(8).String(x.Rule).String(x.Action).String(x.Day).Struct(e, &x.Feature).Bool(x.IsOverflow).Int(x.Offers).Int(x.Responses).Int(int64(x.Predicted)))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Rule).String(&x.Action).String(&x.Day)
 		state.VisitStruct(v, "feature", &x.Feature)
-		d.Fields(3).Int(&x.Offers).Int(&x.Responses).Int((*int64)(&x.Predicted))
+		d.Fields(4).Bool(&x.IsOverflow).Int(&x.Offers).Int(&x.Responses).Int((*int64)(&x.Predicted))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(47+len(x.Rule)+len(x.Action)+len(x.Day)).AddStruct(true, &x.Feature)
+		b.Add(48+len(x.Rule)+len(x.Action)+len(x.Day)).AddStruct(true, &x.Feature)
 	} else {
 		v.String("rule", &x.Rule)
 		v.String("action", &x.Action)
 		v.String("day", &x.Day)
 		state.VisitStruct(v, "feature", &x.Feature)
+		v.Bool("is_overflow", &x.IsOverflow)
 		v.Int("offers", &x.Offers)
 		v.Int("responses", &x.Responses)
 		v.Decimal("predicted", &x.Predicted)
