@@ -85,6 +85,9 @@ const (
 // hundreds of bytes make it return false.
 func fitIntoRow(c operators.Context, p *event.CustomerProfile, items []event.FactItem) bool {
 	size := sizeOf(items) + sizeOfInterests(p.Bought)
+	for _, change := range p.UnsettledCart {
+		size += itemBytes + len(change.SKU) + len(change.Brand)
+	}
 	if size+sizeOfInterests(p.Interests)+len(p.Earlier) <= maxProfileBytes {
 		return true
 	}

@@ -181,7 +181,7 @@ func (tx *txn) setFacts() {
 	f.SetNumber(policy.TriggerQuantity, t.Quantity)
 	f.SetFlag(policy.TriggerBought, tx.boughtDuring())
 	if len(tx.profile.Interests) > 0 { // most triggers leave the lists unranked
-		tx.o.openCatalogue().EndBoughtCartLines(tx.r, tx.profile)
+		tx.o.openCatalogue().SettleCart(tx.r, tx.profile)
 	}
 	policy.SetCustomerFacts(f, tx.profile)
 }

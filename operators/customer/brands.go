@@ -65,7 +65,7 @@ func (v *view) readBrandView(store *brandrecord.Store, id string, list []residen
 	if u := store.ReadCustomer(v.r, v.policies.value, listKeys(list), []string{brand}); u != nil {
 		answer.BrandCustomer, answer.Timeline = u.ID(), u.ReadTimeline()
 		answer.Profile, answer.PurchaseChance = u.BuildProfile(v.consents.listConsents(list))
-		v.profiles.catalogue.EndBoughtCartLines(v.r, &answer.Profile)
+		v.profiles.catalogue.SettleCart(v.r, &answer.Profile)
 	}
 	answer.Profile.Customer = id
 	return answer

@@ -91,7 +91,7 @@ func (pr *profileReader) findStoreZone(location string) string {
 func (pr *profileReader) readProfile(id string, list []resident) event.CustomerProfile {
 	parts, now := pr.readParts(id, list)
 	p := profile.BuildProfile(id, parts, now, pr.policies.value)
-	pr.catalogue.EndBoughtCartLines(pr.r, &p)
+	pr.catalogue.SettleCart(pr.r, &p)
 	var fold profile.Fold // the reader's own may be in use
 	if len(p.Cases) > 0 || slices.ContainsFunc(parts, (*profile.PartialProfile).HasTimezone) {
 		for _, part := range parts {

@@ -257,6 +257,19 @@ type CustomerProfile struct {
 	Earlier []byte `v:"earlier" since:"feature.KeptInterests"`
 
 	CaseContacted state.Time `v:"case_contacted" since:"feature.CaseLapse"` // the newest contact of any of Cases
+
+	// UnsettledCart has the changes, oldest first, that may have taken units out of the cart under another code of the
+	// same style. It is usually empty. Interests do not reflect it until reference.Catalogue.SettleCart has cleared it.
+	UnsettledCart []CartChange `v:"unsettled_cart" since:"feature.StyleInterest"`
+}
+
+// CartChange is an addition that is still in its code's cart line, or a removal that its code's line could not cover.
+type CartChange struct {
+	SKU       string     `v:"sku"`
+	Brand     string     `v:"brand"`
+	Time      state.Time `v:"time"`
+	IsRemoval bool       `v:"is_removal"`
+	Units     int64      `v:"units"` // 0: the removal of a whole line
 }
 
 // Presence is where a customer is.

@@ -2298,6 +2298,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		if e.Level() >= feature.CaseLapse {
 			e.End(e.Fields(1).Int(int64(x.CaseContacted)))
 		}
+		if e.Level() >= feature.StyleInterest {
+			e.End(e.Fields(1).Structs(e, len(x.UnsettledCart), func(i int) state.Visitable { return &x.UnsettledCart[i] }))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Customer)
 		state.VisitStruct(v, "value", &x.Value)
@@ -2323,6 +2326,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		if d.Level() >= feature.CaseLapse {
 			d.Fields(1).Int((*int64)(&x.CaseContacted))
 		}
+		if d.Level() >= feature.StyleInterest {
+			state.VisitStructs(v, "unsettled_cart", &x.UnsettledCart)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(102+len(x.Customer)+len(x.Timezone)).AddStruct(true, &x.Value).AddStruct(x.Presence != nil, x.Presence).
 			AddStructs(len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
@@ -2338,6 +2344,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		}
 		if b.Level() >= feature.CaseLapse {
 			b.Add(9)
+		}
+		if b.Level() >= feature.StyleInterest {
+			b.Add(5).AddStructs(len(x.UnsettledCart), func(i int) state.Visitable { return &x.UnsettledCart[i] })
 		}
 	} else {
 		v.String("customer", &x.Customer)
@@ -2367,6 +2376,25 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		if v.Level() >= feature.CaseLapse {
 			v.Time("case_contacted", &x.CaseContacted)
 		}
+		if v.Level() >= feature.StyleInterest {
+			state.VisitStructs(v, "unsettled_cart", &x.UnsettledCart)
+		}
+	}
+}
+
+func (x *CartChange) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.SKU).String(x.Brand).Int(int64(x.Time)).Bool(x.IsRemoval).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.SKU).String(&x.Brand).Int((*int64)(&x.Time)).Bool(&x.IsRemoval).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29 + len(x.SKU) + len(x.Brand))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("brand", &x.Brand)
+		v.Time("time", &x.Time)
+		v.Bool("is_removal", &x.IsRemoval)
+		v.Int("units", &x.Units)
 	}
 }
 

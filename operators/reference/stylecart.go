@@ -6,26 +6,39 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
-// A tracker may add a style to the cart, whereas the purchase names a variant. The stored profile keeps the two apart,
-// so that a sale never looks for styles. Whoever reads the cart ends the style's line instead.
+// A tracker may add a style to the cart, whereas the purchase or the removal names a variant. The stored profile keeps
+// the two apart, so that neither a sale nor a click looks for styles. Whoever reads the cart joins them instead.
 
-// EndBoughtCartLines empties each cart line that names a style, if the customer has bought a variant since the line's
-// last addition. It replaces the profile's list of interests, which may be shared.
-func (k Catalogue) EndBoughtCartLines(r operators.Reader, p *event.CustomerProfile) {
-	if len(p.Bought) == 0 {
+// SettleCart takes out of the cart what was bought or removed under another code of the same style. It replaces the
+// profile's list of interests, which may be shared. A second call changes nothing.
+func (k Catalogue) SettleCart(r operators.Reader, p *event.CustomerProfile) {
+	if len(p.Bought) == 0 && len(p.UnsettledCart) == 0 {
 		return
 	}
-	isEnded := func(x event.Interest) bool { return x.InCart > 0 && k.isVariantBoughtSince(r, p, &x) }
-	first := slices.IndexFunc(p.Interests, isEnded)
+	var additions []*cartChange
+	if len(p.UnsettledCart) > 0 && k.HasStyles(r) {
+		additions = k.countTakenUnits(r, p)
+	}
+	p.UnsettledCart = nil
+	countLeft := func(line *event.Interest) int64 {
+		added := cmp.Or(line.LastAdded, line.Last) // a profile that was saved before feature.StyleInterest has no LastAdded
+		if line.InCart == 0 || k.isVariantBoughtSince(r, p, line.SKU, line.Brand, added) {
+			return 0
+		}
+		return line.InCart - sumLine(additions, line.SKU, func(x *cartChange) int64 { return x.taken })
+	}
+	first := slices.IndexFunc(p.Interests, func(x event.Interest) bool { return x.InCart > 0 && countLeft(&x) < x.InCart })
 	if first < 0 {
 		return
 	}
 	kept := slices.Clone(p.Interests[:first])
 	for _, x := range p.Interests[first:] {
-		if isEnded(x) {
-			x.InCart, x.LastAdded = 0, 0
+		x.InCart = countLeft(&x)
+		if x.InCart == 0 {
+			x.LastAdded = 0
 		}
 		if x.Viewed > 0 || x.Tried > 0 || x.Favourite || x.InCart > 0 {
 			kept = append(kept, x)
@@ -34,32 +47,50 @@ func (k Catalogue) EndBoughtCartLines(r operators.Reader, p *event.CustomerProfi
 	p.Interests = kept
 }
 
-// isVariantBoughtSince reports whether a cart line names a style that was bought after the line's last addition. A
-// purchase that was later returned counts too, as it does for the line of an SKU.
-func (k Catalogue) isVariantBoughtSince(r operators.Reader, p *event.CustomerProfile, line *event.Interest) bool {
-	added := cmp.Or(line.LastAdded, line.Last) // a profile that was saved before feature.StyleInterest has no LastAdded
+// codeStyle is what [Catalogue.FindStyle] says of a code.
+type codeStyle struct {
+	code        string
+	first       *event.Product
+	isAmbiguous bool
+}
+
+func (k Catalogue) findCodeStyle(r operators.Reader, code, brand string) codeStyle {
+	first, isAmbiguous := k.FindStyle(r, code, brand)
+	return codeStyle{code, first, isAmbiguous}
+}
+
+func (s *codeStyle) isStyle() bool { return s.first != nil || s.isAmbiguous }
+
+// hasVariant reports whether a product, which may be nil, belongs to the style. If the click has not said which brand's
+// style it meant, the product tells.
+func (s *codeStyle) hasVariant(p *event.Product) bool {
+	return p != nil && s.isStyle() && IsStyleCodeOf(p, s.code) && (s.isAmbiguous || IsSameStyle(p, s.first))
+}
+
+// isVariantBoughtSince reports whether a code names a style that was bought after it was added to the cart. A purchase
+// that was later returned counts too, as it does for the line of an SKU.
+func (k Catalogue) isVariantBoughtSince(r operators.Reader, p *event.CustomerProfile, code, brand string,
+	added state.Time) bool {
 	// The newest purchase is the first.
-	if p.Bought[0].LastBought < added {
+	if len(p.Bought) == 0 || p.Bought[0].LastBought < added {
 		return false
 	}
-	first, isAmbiguous := k.FindStyle(r, line.SKU, line.Brand)
-	if first == nil && !isAmbiguous {
+	style := k.findCodeStyle(r, code, brand)
+	if !style.isStyle() {
 		return false
 	}
 	for i := range p.Bought {
 		if p.Bought[i].LastBought < added {
 			return false
 		}
-		// If the click has not said which brand's style it meant, the purchase tells.
-		bought := k.Products.Get(r, p.Bought[i].SKU)
-		if bought != nil && IsStyleCodeOf(bought, line.SKU) && (isAmbiguous || IsSameStyle(bought, first)) {
+		if style.hasVariant(k.Products.Get(r, p.Bought[i].SKU)) {
 			return true
 		}
 	}
-	if isAmbiguous || len(p.Earlier) == 0 {
+	if style.isAmbiguous || len(p.Earlier) == 0 {
 		return false
 	}
-	for variant := range k.WalkStyle(r, first) {
+	for variant := range k.WalkStyle(r, style.first) {
 		if event.FindEarlierPurchase(p.Earlier, variant.SKU) >= added {
 			return true
 		}

@@ -129,6 +129,7 @@ func (r *Ranker) Rank(p *event.CustomerProfile, scratch *any) {
 	p.Bought = topInterests(all.SKUs, top[:0:event.MaxInterests], func(s *SKU) int64 { return int64(s.LastBought) })
 	if r.level >= feature.StyleInterest {
 		all.dateCartLines(p.Interests)
+		p.UnsettledCart = all.listUnsettledCart(p)
 	}
 	p.Brands, p.Tastes = topBrands(b.brands), tastesOf(all.Categories)
 	if r.level >= feature.KeptInterests {
@@ -235,6 +236,9 @@ func (r *Ranker) MostBytes() int {
 	goods := r.boundGoods(estimateItems)
 	if n+goods > roughBytes {
 		goods = r.boundGoods(countItems)
+	}
+	if r.level >= feature.StyleInterest {
+		n += maxUnsettledBytes + perUnsettled
 	}
 	return max(n+goods, maxPackedRanker+1)
 }
