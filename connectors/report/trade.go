@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/statistics"
 	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
@@ -111,10 +112,15 @@ var unmetDemand = &measure{
 			s.warnIfOff(r, switchOfTrade)
 			s.addJournalScan(addFailedLines, journal.Decided)
 		}
-		products := findBroadcast[event.Product](s, "products")
+		catalogue := reference.Catalogue{Products: findBroadcast[event.Product](s, "products"),
+			Styles: findBroadcast[reference.Item](s, "styles")}
 		return readRows(s, "unmet_demand", func(r operators.Reader, u *inventory.Unmet) {
 			f, units := fact{byPlace: u.Location, byDay: u.Day, bySKU: r.Key(), byKind: "enquiry"}, u.Units
-			if p := products.Get(r, r.Key()); p != nil {
+			p := catalogue.Products.Get(r, r.Key())
+			if p == nil { // a style without a record of its own is described by its first variant
+				p, _ = catalogue.FindStyle(r, r.Key(), "")
+			}
+			if p != nil {
 				f[byBrand], f[byCategory], units = p.Brand, p.Category, event.WholeUnits(units, p.Decimals)
 			}
 			s.add(&f, sumEvents.plus(u.Customers+u.Anonymous), sumAnonymous.plus(u.Anonymous), sumUnits.plus(units))

@@ -356,11 +356,13 @@ func TestEnquiryForAStyle(t *testing.T) {
 	for name, test := range map[string]struct {
 		prepare func(*webShop)
 		want    []string
+		tables  []string // of the style's code in inventory, besides watchers
 	}{
-		"a size is here": {func(s *webShop) { s.count("halda-M", "harbour", 4) }, nil},
+		"a size is here": {func(s *webShop) { s.count("halda-M", "harbour", 4) }, nil, nil},
 		"no size is here": {func(*webShop) {},
-			[]string{"offer to ship it or to hold it elsewhere; Shirt (oxford): 0 here, 3 at depot"}},
-		"two brands have the code": {func(s *webShop) { s.addShirt("other", "M") }, nil},
+			[]string{"offer to ship it or to hold it elsewhere; Shirt (oxford): 0 here, 3 at depot"},
+			[]string{"askers", "unmet_demand"}},
+		"two brands have the code": {func(s *webShop) { s.addShirt("other", "M") }, nil, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			runInShops(t, func(t *testing.T, s *webShop) {
@@ -369,13 +371,18 @@ func TestEnquiryForAStyle(t *testing.T) {
 				s.send("stock.asked", &event.StockAsked{SKU: "oxford", Location: "harbour", Staff: "ann",
 					Customer: shopper})
 				s.expectMessages(s.takeMessages(), test.want...)
+				var tables []string
 				err := s.Rows("inventory", "oxford", func(table *state.Table, _ string, _ state.Visitable) {
 					if table.Name != "watchers" {
-						t.Errorf("the style's code has a row in the inventory table %s", table.Name)
+						tables = append(tables, table.Name)
 					}
 				})
 				if err != nil {
 					t.Fatal(err)
+				}
+				slices.Sort(tables)
+				if !slices.Equal(tables, test.tables) {
+					t.Errorf("the style's code has rows in the inventory tables %q; want %q", tables, test.tables)
 				}
 			})
 		})

@@ -207,18 +207,18 @@ func (o *Interactions) recordShare(c operators.Context, e *event.SocialShared) e
 	return nil
 }
 
-// recordStockInquiry also passes the inquiry on to the SKU, unless that has no stock of its own to lack. Nor has a
-// style: its code would count as unmet demand, however many variants are on the shelf.
+// recordStockInquiry also passes the inquiry on to the SKU, unless that has no stock of its own to lack. A style's
+// own record does not tell that, since its variants have the stock.
 func (o *Interactions) recordStockInquiry(c operators.Context, e *event.StockAsked) error {
 	o.emitFact(c, "stock.asked", e.Customer, event.Fact{Staff: e.Staff, Location: e.Location, SKU: e.SKU,
 		Quantity: event.WholeUnits(max(1, e.Quantity), o.decimalsOf(c, e.SKU))})
-	catalogue := reference.Catalogue{Products: o.Products, Styles: o.Styles}
-	if first, isAmbiguous := catalogue.FindStyle(c, e.SKU, ""); first != nil || isAmbiguous {
-		return nil
+	if p := o.Products.Get(c, e.SKU); p != nil && (p.WithoutStock || len(p.Parts) > 0) {
+		catalogue := reference.Catalogue{Products: o.Products, Styles: o.Styles}
+		if first, _ := catalogue.FindStyle(c, e.SKU, ""); first == nil {
+			return nil
+		}
 	}
-	if p := o.Products.Get(c, e.SKU); p == nil || !p.WithoutStock && len(p.Parts) == 0 {
-		o.AskStock.Emit(c, e.SKU, o.hideAsker(c, e))
-	}
+	o.AskStock.Emit(c, e.SKU, o.hideAsker(c, e))
 	return nil
 }
 

@@ -183,32 +183,6 @@ func (tx *txn) closeCondition(kind string, at hold.Place) {
 	}
 }
 
-// recordEnquiry counts an enquiry that the location can't meet as unmet demand, and alerts if there is
-// stock elsewhere.
-func (o *Operator) recordEnquiry(c operators.Context, e *event.StockAsked) error {
-	if err := checkPlace(e.Location); err != nil {
-		return err
-	}
-	if e.Quantity < 0 || e.Quantity > MaxQuantity {
-		return quantityInvalid(e.Quantity)
-	}
-	tx, units := o.beginRead(c), max(1, e.Quantity)
-	here := int64(0)
-	for _, row := range tx.listAround(e.Location, tx.indexer.readIndexState()) {
-		if row.Location == e.Location && (e.Pool == "" || row.Pool == e.Pool) {
-			here += tx.rules.atp(row)
-		}
-	}
-	if here >= units {
-		return nil
-	}
-	tx.countUnmet(e, units)
-	if here == 0 {
-		tx.alertOutOfStock(o.resolvePlace(c, e.Location, e.Pool), 0, e, new(otherStock))
-	}
-	return nil
-}
-
 // listAround returns at least the shelves of a location that could promise anything.
 func (tx *txn) listAround(location string, status indexState) []*Shelf {
 	if status != indexNeedless {
@@ -217,8 +191,8 @@ func (tx *txn) listAround(location string, status indexState) []*Shelf {
 	return tx.listShelves()
 }
 
-// countUnmet counts what was asked for, once per customer and day.
-func (tx *txn) countUnmet(e *event.StockAsked, units int64) {
+// countUnmet counts what was asked for, once per customer and day. Only the demand for an SKU can lead to a proposal.
+func (tx *txn) countUnmet(e *event.StockAsked, units int64, isSKU bool) {
 	zone := ""
 	if l := tx.o.lookupLocation(tx.c, e.Location); l != nil {
 		zone = l.Timezone
@@ -226,7 +200,7 @@ func (tx *txn) countUnmet(e *event.StockAsked, units int64) {
 	day := tx.zones.LocalDate(zone, tx.c.EventTime())
 	customer := identity.Anchor(e.Customer)
 	if customer == nil {
-		tx.addUnmet(day, e.Location, Unmet{Anonymous: 1, Units: units})
+		tx.addUnmet(day, e.Location, Unmet{Anonymous: 1, Units: units}, isSKU)
 		return
 	}
 	key := operators.RowKey(day, customer.Type, customer.Value)
@@ -235,10 +209,10 @@ func (tx *txn) countUnmet(e *event.StockAsked, units int64) {
 		if !asker.isBefore(&before) {
 			return
 		}
-		tx.addUnmet(day, before.Location, Unmet{Customers: -1, Units: -before.Units})
+		tx.addUnmet(day, before.Location, Unmet{Customers: -1, Units: -before.Units}, isSKU)
 	}
 	tx.o.askers.Set(tx.c, key, asker)
-	tx.addUnmet(day, asker.Location, Unmet{Customers: 1, Units: units})
+	tx.addUnmet(day, asker.Location, Unmet{Customers: 1, Units: units}, isSKU)
 }
 
 // isBefore orders a customer's enquiries of a day; the first counts.
@@ -247,8 +221,10 @@ func (a *Enquiry) isBefore(b *Enquiry) bool {
 }
 
 // addUnmet adds to the unmet demand of a day and location.
-func (tx *txn) addUnmet(day, location string, more Unmet) {
-	tx.reportUnmet(location, more.Units)
+func (tx *txn) addUnmet(day, location string, more Unmet, isSKU bool) {
+	if isSKU {
+		tx.reportUnmet(location, more.Units)
+	}
 	key := operators.RowKey(day, location)
 	u, _ := tx.o.unmet.Get(tx.c, key)
 	u.Location, u.Day = location, day

@@ -25,7 +25,7 @@ type Operator struct {
 	Withheld       operators.In[event.StockWithheld]    `call:"withholdStock" topic:"stock" key:"e.SKU"`
 	Released       operators.In[event.StockReleased]    `call:"releaseWithheld" topic:"stock" key:"e.SKU"`
 	Moved          operators.In[event.GoodsMoved]       `name:"goods.moved" call:"moveGoods" shared:"true"`
-	Enquired       operators.In[event.StockAsked]       `name:"stock.asked" call:"recordEnquiry" shared:"true"`
+	Enquired       operators.In[event.StockAsked]       `name:"stock.asked" call:"openEnquiries().recordEnquiry" shared:"true"`
 	StockRequested operators.In[event.StockRequested]   `name:"stock.sought" call:"answerStockRequest" answer:"Found" refuse:"refuseStockRequest" shared:"true"`
 	Awaited        operators.In[event.StockAwaited]     `name:"stock.awaited" call:"updateWatcher" shared:"true"`
 	Described      operators.In[event.ProductDescribed] `name:"product.described" call:"refreshProduct"`
@@ -134,6 +134,14 @@ type Operator struct {
 	offerSteps operators.Steps                            `name:"offers" call:"continueOffers"`
 	retryTimer operators.Timer                            `name:"offer_retry" call:"retryOffer"`         // id: the shelf
 	lineSteps  operators.Steps                            `name:"line_review" call:"continueLineReview"` // id: the backorder's row
+
+	// For enquiries that name a style.
+	VariantAsked    operators.In[VariantAsked]          `name:"variant.asked" call:"openEnquiries().answerStyle"`
+	VariantAnswered operators.In[VariantAnswered]       `name:"variant.answered" call:"openEnquiries().addVariantAnswer"`
+	AskVariant      operators.Out[VariantAsked]         `name:"variant.asked" since:"feature.StyleInterest"`    // key SKU
+	AnswerStyle     operators.Out[VariantAnswered]      `name:"variant.answered" since:"feature.StyleInterest"` // key style code
+	Styles          operators.Broadcast[reference.Item] `name:"styles"`
+	styleEnquiries  operators.Table[StyleEnquiry]       `name:"style_enquiries" lifetime:"styleEnquiryKept"` // by a hash of the event's id
 
 	// For work that goes on in steps.
 	pendingCounts operators.Table[PendingCount] `name:"pending_counts" rows:"MaxShelves"`                                                      // as shelves

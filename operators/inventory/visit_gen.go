@@ -45,6 +45,10 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.AvailabilityChanged.Since = feature.LocationGroups
 	o.AskNumbers = operators.Emits[placeset.NumbersRequested](d, "numbers.asked")
 	o.AskNumbers.Since = feature.PlaceSearch
+	o.AskVariant = operators.Emits[VariantAsked](d, "variant.asked")
+	o.AskVariant.Since = feature.StyleInterest
+	o.AnswerStyle = operators.Emits[VariantAnswered](d, "variant.answered")
+	o.AnswerStyle.Since = feature.StyleInterest
 	o.Counted = operators.On(d, operators.InputType[event.StockCounted](), o.countStock)
 	o.Counted.Source = &operators.Source{Topic: "stock", Key: func(v state.Visitable) string { e := v.(*event.StockCounted); return e.SKU }}
 	o.Received = operators.On(d, operators.InputType[event.StockReceived](), o.receiveStock)
@@ -61,7 +65,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Released = operators.On(d, operators.InputType[event.StockReleased](), o.releaseWithheld)
 	o.Released.Source = &operators.Source{Topic: "stock", Key: func(v state.Visitable) string { e := v.(*event.StockReleased); return e.SKU }}
 	o.Moved = operators.On(d, "goods.moved", o.moveGoods)
-	o.Enquired = operators.On(d, "stock.asked", o.recordEnquiry)
+	o.Enquired = operators.On(d, "stock.asked", o.openEnquiries().recordEnquiry)
 	o.StockRequested = operators.OnRequest(d, "stock.sought", o.answerStockRequest, o.Found, refuseStockRequest)
 	o.Awaited = operators.On(d, "stock.awaited", o.updateWatcher)
 	o.Described = operators.On(d, "product.described", o.refreshProduct)
@@ -131,6 +135,10 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.offerSteps = operators.OnSteps(d, "offers", operators.Steps{}, o.continueOffers)
 	o.retryTimer = operators.OnTimer(d, "offer_retry", operators.LogClock, o.retryOffer)
 	o.lineSteps = operators.OnSteps(d, "line_review", operators.Steps{}, o.continueLineReview)
+	o.VariantAsked = operators.On(d, "variant.asked", o.openEnquiries().answerStyle)
+	o.VariantAnswered = operators.On(d, "variant.answered", o.openEnquiries().addVariantAnswer)
+	o.Styles = operators.Reads[reference.Item](d, "styles")
+	o.styleEnquiries = operators.Keeps[StyleEnquiry](d, "style_enquiries", operators.Lifetime(styleEnquiryKept))
 	o.pendingCounts = operators.Keeps[PendingCount](d, "pending_counts", operators.MaxRows(MaxShelves))
 	o.countSteps = operators.OnSteps(d, "count", operators.Steps{Bound: stepMovements, Since: feature.SteppedScans}, o.continueCount)
 	o.noticeRound = operators.Keeps[NoticeRound](d, "notice_round", operators.MaxRows(1))
@@ -392,6 +400,51 @@ func (x *FirstCounts) Visit(v state.Visitor) {
 		b.Add(5 + len(x.Packed))
 	} else {
 		v.String("packed", &x.Packed)
+	}
+}
+
+func (x *StyleEnquiry) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Location).String(x.AskerType).String(x.Asker).Int(x.Units).Int(x.Found).Int(x.Unanswered))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Location).String(&x.AskerType).String(&x.Asker).Int(&x.Units).Int(&x.Found).Int(&x.Unanswered)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(42 + len(x.Location) + len(x.AskerType) + len(x.Asker))
+	} else {
+		v.String("location", &x.Location)
+		v.String("asker_type", &x.AskerType)
+		v.String("asker", &x.Asker)
+		v.Int("units", &x.Units)
+		v.Int("found", &x.Found)
+		v.Int("unanswered", &x.Unanswered)
+	}
+}
+
+func (x *VariantAsked) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Style).String(x.Enquiry).String(x.Location).String(x.Pool))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Style).String(&x.Enquiry).String(&x.Location).String(&x.Pool)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20 + len(x.Style) + len(x.Enquiry) + len(x.Location) + len(x.Pool))
+	} else {
+		v.String("style", &x.Style)
+		v.String("enquiry", &x.Enquiry)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+	}
+}
+
+func (x *VariantAnswered) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Enquiry).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Enquiry).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Enquiry))
+	} else {
+		v.String("enquiry", &x.Enquiry)
+		v.Int("units", &x.Units)
 	}
 }
 

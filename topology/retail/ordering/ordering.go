@@ -90,6 +90,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	s.connectOrders(b, master)
 	s.connectHolds(b)
 	s.connectSearch(b)
+	s.connectStyles(b)
 	s.connectScores(b)
 	s.connectGates(b, master)
 	masterdata.ConnectOff(b, s.inventory.Off)
@@ -156,6 +157,12 @@ func (s *stages) connectHolds(b *topology.Builder) {
 func (s *stages) connectSearch(b *topology.Builder) {
 	topology.Connect(b, s.inventory.AskNumbers, s.registry.Asked, aside)
 	topology.Connect(b, s.capacity.CountParcels, s.capacity.ParcelsCounted, aside)
+}
+
+// connectStyles lets a style ask its variants for their stock.
+func (s *stages) connectStyles(b *topology.Builder) {
+	topology.Connect(b, s.inventory.AskVariant, s.inventory.VariantAsked, aside)
+	topology.Connect(b, s.inventory.AnswerStyle, s.inventory.VariantAnswered, aside)
 }
 
 // connectScores leads to each place what counts for its scores.
