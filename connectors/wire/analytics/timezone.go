@@ -69,7 +69,7 @@ func (c *analyticsCall) hasZoneToReport(r wire.Record) bool {
 
 // isView reports whether a call is a page or screen view.
 func (c *analyticsCall) isView() bool {
-	return c.name == "page" || c.name == "screen" || c.name == "page_view"
+	return c.name == "page" || c.name == "screen" || c.name == "page_view" || c.sentName == "screen_view"
 }
 
 // linkUserToItself returns a call that only reports the time zone of a view's user. A shop's own server often sends

@@ -39,6 +39,7 @@ func TestTimezoneOfALink(t *testing.T) {
 		{feature.CustomerZones, call(`"type":"track","event":"Order Completed","userId":"u-1",` + tokyo), ignored},
 		{feature.CustomerZones, `{"e":"pv","eid":"m-1","uid":"u-1","dtm":1795251600500,"tz":"Asia/Tokyo"}`, "Asia/Tokyo"},
 		{feature.CustomerZones, `{"e":"pv",` + snowplow, "Asia/Tokyo"},
+		{feature.CustomerZones, `{"e":"ue","event_name":"screen_view",` + snowplow, "Asia/Tokyo"},
 		{feature.CustomerZones, `{"e":"pp",` + snowplow, ""},
 		{feature.CustomerZones - 1, call(lone + tokyo), ignored},
 	} {
