@@ -118,8 +118,10 @@ func (b *mallBatch) findValue(d mallDealings, now state.Time) (index float64) {
 	for week, worth := range d.byWeek {
 		index += worth * decay(today-(7*week+6))
 	}
+	spend := b.value.Spend
+	typical := float64(spend.P) * float64(spend.Gamma) / float64(spend.Q-state.One) / 1e6
 	for day := range d.units {
-		keptShare := min(1, d.net[day]/(d.refunded[day]/3))
+		keptShare := min(1, d.net[day]/min(d.refunded[day]/3, typical))
 		index += float64(b.value.Worth.Bought) / 1e6 * keptShare * decay(today-day)
 	}
 	return index

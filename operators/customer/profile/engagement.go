@@ -93,9 +93,30 @@ func (p *PartialProfile) setToFact(f *event.Fact, level uint8) {
 	} else if !counts {
 		return
 	}
+	refundsMoney := d == bought && f.Receipt != "" && level >= feature.EarnedValue && hasNegativeTotal(f)
 	for item := range f.Goods {
-		p.addItem(f, &item, d, level)
+		if refundsMoney && item.Amount < 0 {
+			p.addMoneyRefund(f, &item, level)
+		} else {
+			p.addItem(f, &item, d, level)
+		}
 	}
+}
+
+func hasNegativeTotal(f *event.Fact) bool {
+	var total state.Decimal
+	for i := range f.Items {
+		total += max(-maxAmount, min(f.Items[i].Amount, maxAmount))
+	}
+	return total < 0
+}
+
+// addMoneyRefund adds a negative line of a receipt that pays money out. No discount does that, so the line refunds an
+// earlier purchase.
+func (p *PartialProfile) addMoneyRefund(f *event.Fact, item *event.FactItem, level uint8) {
+	amount := -max(item.Amount, -maxAmount)
+	p.Returned = saturatingAdd(p.Returned, amount)
+	p.Weeks = addEntry(p.Weeks, weekWithTillRefund(f, item, amount, level))
 }
 
 // addItem adds the engagement and spending for one item of the fact.
@@ -232,9 +253,15 @@ func weekWithTillRefund(f *event.Fact, item *event.FactItem, amount state.Decima
 	w := Week{Week: day / daysPerWeek, Exchanged: amount}
 	if level >= feature.EarnedValue {
 		w.ExchangedUnits, w.ExchangeDays = countUnits(f, item), 1<<(day%daysPerWeek)
+		if item.SKU == "" {
+			w.ExchangeDays |= moneyRefund
+		}
 	}
 	return w
 }
+
+// moneyRefund is the bit of [Week.ExchangeDays] for a refund without goods, which may stand for any number of units.
+const moneyRefund = unknownExchangeDay << 1
 
 func (w *Week) compareKey(o *Week) int { return cmp.Compare(w.Week, o.Week) }
 

@@ -16,6 +16,8 @@ import (
 const (
 	// smallBasketDivisor gives the part of the typical spend from which a purchase counts in full.
 	smallBasketDivisor = 10
+	// tokenPaymentDivisor gives the part of a small basket below which a purchase day does not count for the forecast.
+	tokenPaymentDivisor = 4
 	// A fee is at most a tenth of the refunded amount, and at most half of the typical spend.
 	feeDivisor, largestFeeDivisor = 10, 2
 	// keptShareDivisor gives the part of a day's refunds that its net spend must reach for the day to count in full.
@@ -23,11 +25,13 @@ const (
 )
 
 // spendScale holds the amounts that tell a purchase from a token payment.
-type spendScale struct{ smallBasket, largestFee state.Decimal }
+type spendScale struct{ typical, smallBasket, tokenPayment, largestFee state.Decimal }
 
 func computeSpendScale(m *event.SpendModel) spendScale {
 	typical := forecastSpend(m, purchaseHistory{})
-	return spendScale{smallBasket: typical / smallBasketDivisor, largestFee: typical / largestFeeDivisor}
+	smallBasket := typical / smallBasketDivisor
+	return spendScale{typical: typical, smallBasket: smallBasket, tokenPayment: smallBasket / tokenPaymentDivisor,
+		largestFee: typical / largestFeeDivisor}
 }
 
 // isFee reports whether what a customer has paid in the end is small enough to be the fee for a refund.
@@ -58,21 +62,48 @@ func (s *spendScale) limitExpectedSpend(spend state.Decimal, p *PartialProfile) 
 	return s.limitWorth(spend, max(net, recent))
 }
 
-// computeKeptShare returns the part of its worth that a purchase day keeps after its refunds. It compares the day's
-// amounts with each other, so that shipping or a fee earns little in any currency.
-func computeKeptShare(net, refunded state.Decimal) state.Decimal {
-	full := refunded / keptShareDivisor
+// computeKeptShare returns the part of its worth that a purchase day keeps after its refunds. Shipping or a fee earns
+// little, whereas a typical basket counts in full, whatever came back beside it.
+func (s *spendScale) computeKeptShare(net, refunded state.Decimal) state.Decimal {
+	full := min(refunded/keptShareDivisor, s.typical)
 	if full <= 0 || net >= full {
 		return state.One
 	}
 	return fixed.MulDiv(state.One, max(0, net), full)
 }
 
+// paidDays sums up the purchase days that count for the forecast, which are those with more than a token payment.
+// Otherwise a free gift every day would look like a frequent buyer.
+type paidDays struct {
+	count, first, last int64
+	firstNet           state.Decimal
+	keptShares         state.Decimal // their sum
+}
+
+func (d *paidDays) addDay(day int64, net, keptShare state.Decimal) {
+	if d.count == 0 {
+		d.first, d.firstNet = day, net
+	}
+	d.count++
+	d.last, d.keptShares = day, d.keptShares+keptShare
+}
+
+// narrowHistory returns the history of all purchase days without the unpaid ones. There must be a paid day.
+func (d *paidDays) narrowHistory(p *PartialProfile, h purchaseHistory) purchaseHistory {
+	if d.count == h.repeated+1 {
+		return h
+	}
+	_, first, _ := countDays(p.Days)
+	if d.first != first { // the first day is not a repeat
+		h.spent = max(0, h.spent-d.firstNet)
+	}
+	return purchaseHistory{repeated: d.count - 1, last: d.last - d.first, age: h.age - (d.first - first), spent: h.spent}
+}
+
 // sumPaidDays returns the decayed worth of a reconciled fold's purchase days, each limited by its net spend. It also
-// returns the mean of their kept shares, which does not depend on today.
-func (r *ValueRules) sumPaidDays(p *PartialProfile, today int64) (all, meanShare state.Decimal) {
+// returns the paid days, which do not depend on today.
+func (r *ValueRules) sumPaidDays(p *PartialProfile, today int64) (all state.Decimal, paid paidDays) {
 	later, unlisted := p.Purchases, unlistedSpend{week: -1}
-	var days, shares state.Decimal
 	for _, d := range p.Days {
 		for set := d.Set; set != 0; set &= set - 1 {
 			day := d.From*64 + int64(bits.TrailingZeros64(set))
@@ -84,22 +115,24 @@ func (r *ValueRules) sumPaidDays(p *PartialProfile, today int64) (all, meanShare
 					discounted = saturatingAdd(discounted, later[0].Discounted)
 				}
 			}
-			refunded = findMissing(refunded, discounted)
-			factor := r.findDecayFactor(today - day)
-			if net < r.scale.smallBasket && (factor != 0 || p.Returned != 0) {
+			net, refunded = max(0, net), findMissing(refunded, discounted)
+			isForgotten := len(p.Weeks) == 0 || day/daysPerWeek < p.Weeks[0].Week
+			if net < r.scale.smallBasket && !isForgotten {
 				unlisted.selectWeek(p, day/daysPerWeek)
-				net, refunded = saturatingAdd(max(0, net), unlisted.net), saturatingAdd(refunded, unlisted.refunded)
+				net, refunded = saturatingAdd(net, unlisted.net), saturatingAdd(refunded, unlisted.refunded)
 			}
-			worth, share := r.scale.limitWorth(r.Worth.Bought, max(0, net)), state.One
+			worth, share := r.scale.limitWorth(r.Worth.Bought, net), state.One
 			if refunded > 0 {
-				share = computeKeptShare(net, refunded)
+				share = r.scale.computeKeptShare(net, refunded)
 				worth = mulDecimal(worth, share)
 			}
-			all = saturatingAdd(all, scaleWorth(worth, factor))
-			days, shares = days+1, shares+share
+			all = saturatingAdd(all, r.applyDecay(worth, today-day))
+			if net >= r.scale.tokenPayment || isForgotten {
+				paid.addDay(day, net, share)
+			}
 		}
 	}
-	return all, shares / max(1, days)
+	return all, paid
 }
 
 // unlistedSpend divides the net spend that [PartialProfile.Purchases] no longer lists among the purchase days of its

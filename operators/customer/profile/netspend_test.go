@@ -108,6 +108,12 @@ func TestNetSpendLimitsValue(t *testing.T) {
 		{"a refund that ignores a coupon", func(d int64) factList {
 			return factList{sale(d, 100, -10), refund(d+1, 100)}
 		}, 0},
+		{"a refund that ignores a large coupon", func(d int64) factList {
+			return factList{sale(d, 100, -50), refund(d+1, 100)}
+		}, 0},
+		{"a refund as a negative price beside a bag", func(d int64) factList {
+			return factList{sale(d, 100), inCents(sale(d+1, -10_000, 20))}
+		}, 1},
 		// In the next three cases, only the fees count, as spending.
 		{"a large fee on two units", func(d int64) factList {
 			return factList{sale(d, 200, 200), refund(d+1, 190, 190)}
@@ -239,5 +245,24 @@ func TestTokenPurchasesDoNotCompleteEngagement(t *testing.T) {
 	v := valueAtLastFact(facts, r, r).Value
 	if v.Tier != "basic" {
 		t.Errorf("%s with an index of %s; want basic", v.Tier, v.Index)
+	}
+}
+
+func TestFreeGoodsLeaveTheIndex(t *testing.T) {
+	r := rules()
+	paid := factList{tillReceipt(3, 100), tillReceipt(17, 60), tillReceipt(30, 80)}
+	gifts := repeatFacts(31, 1, func(day int64) factList { return factList{tillReceipt(day, 0)} })
+	got, want := valueAtLastFact(slices.Concat(paid, gifts), r, r).Value, valueAtLastFact(paid, r, r).Value
+	if got.Index != want.Index {
+		t.Errorf("index = %s; want %s, as without the gifts", got.Index, want.Index)
+	}
+}
+
+func TestTypicalBasketCountsInFullBesideALargeRefund(t *testing.T) {
+	r, coat := rules(), tillRefund(1, 900)
+	coat.Ordered = on(0)
+	got := valueOn(9, r, partial(r, tillReceipt(0, 900, 80), coat))
+	if want := valueOn(9, r, partial(r, tillReceipt(0, 80))); got.Index != want.Index {
+		t.Errorf("index = %s; want %s, as without the coat", got.Index, want.Index)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"anabranch.dev/operators/fixed"
 	"anabranch.dev/state"
 )
 
@@ -25,6 +26,7 @@ type lot struct {
 	units     int64         // net of refunds that have named their purchase
 	paid      state.Decimal // likewise
 	left      state.Decimal // of paid, after the refunds that are matched so far
+	discount  state.Decimal // what the list prices were above paid
 
 	returnedUnits int64         // by the refunds that are matched so far
 	isExchange    bool          // a refund was paid on the lot's day
@@ -93,10 +95,15 @@ func (p *PartialProfile) matchTillRefunds(scale *spendScale) *PartialProfile {
 // deductReturnedDiscounts lowers each week's refunds, in place, by the discounts that came back with the goods. Those
 // are booked as spending without a purchase, which can be recognised only in the weeks whose purchases are all kept.
 func (p *PartialProfile) deductReturnedDiscounts() {
+	if len(p.Purchases) == 0 {
+		return
+	}
+	_, first, _ := countDays(p.Days)
+	hasAll := first >= p.Purchases[0].Day && len(p.Purchases) < keptPurchases
 	for i := range p.Weeks {
 		w := &p.Weeks[i]
 		from := w.Week * daysPerWeek
-		if w.Exchanged == 0 || len(p.Purchases) == 0 || from <= p.Purchases[0].Day {
+		if w.Exchanged == 0 || !hasAll && from <= p.Purchases[0].Day {
 			continue
 		}
 		discounts := min(w.Exchanged, findMissing(w.sumUnlisted(p.findPurchases(from, daysPerWeek))))
@@ -123,6 +130,7 @@ func (p *PartialProfile) listLots() []lot {
 				x := &l.purchases[j]
 				l.units += x.Units
 				l.paid += x.Spent - x.Refunded
+				l.discount = saturatingAdd(l.discount, x.Discounted)
 			}
 			l.left = l.paid
 			if l.paid > 0 {
@@ -142,14 +150,17 @@ func findLot(lots []lot, day int64) int {
 func matchWeek(lots []lot, w *Week, scale *spendScale) {
 	from, days := w.Week*daysPerWeek, int64(daysPerWeek)
 	if !w.hasLegacyRefunds() {
-		days = int64(bits.Len64(uint64(w.ExchangeDays)))
+		days = int64(bits.Len64(uint64(w.ExchangeDays &^ moneyRefund)))
 	}
 	lots = lots[:findLot(lots, from+days)]
 	sameWeek, units := lots[findLot(lots, from):], w.ExchangedUnits
 	if units == 0 || w.hasLegacyRefunds() {
 		units += max(leastAssumedUnits, int64(len(sameWeek))+1) // one purchase can be from the week before
 	}
-	refunded, explained := findRefundedLots(lots, w.Exchanged, units)
+	refunded, explained := findExactLots(lots, w, units)
+	if refunded == nil {
+		refunded, explained = findRefundedLots(lots, w.Exchanged, units)
+	}
 	rest := explained
 	for i := 0; i < len(refunded) && rest > 0; i++ {
 		l := refunded[i]
@@ -167,14 +178,44 @@ func matchWeek(lots []lot, w *Week, scale *spendScale) {
 	}
 }
 
-// findRefundedLots returns the lots that explain most of a refund, the largest first, and the amount that they explain.
-// They are the newest lot of exactly that amount, or else as many of the latest lots as can have held the units.
-func findRefundedLots(lots []lot, amount state.Decimal, units int64) (refunded []*lot, explained state.Decimal) {
-	for i := len(lots) - 1; i >= 0; i-- {
-		if l := &lots[i]; max(l.left, amount)-min(l.left, amount) < roundingError {
-			return []*lot{l}, amount
+func isSameAmount(a, b state.Decimal) bool { return max(a, b)-min(a, b) < roundingError }
+
+// hasPrice reports whether an amount is what is left of the lot, its list price, or the price of some of its units.
+func (l *lot) hasPrice(amount state.Decimal, units int64) bool {
+	switch {
+	case isSameAmount(l.left, amount):
+		return true
+	case l.left == l.paid && isSameAmount(saturatingAdd(l.paid, l.discount), amount):
+		return true
+	}
+	return units < l.units-l.returnedUnits && amount < l.left &&
+		isSameAmount(fixed.MulDiv(l.paid, state.Decimal(units), state.Decimal(l.units)), amount)
+}
+
+// findExactLots returns the lots whose price is exactly a week's refund, or nil, and the amount that they explain.
+// That is the newest such lot. A refund without goods may also be the sum of the latest lots.
+func findExactLots(lots []lot, w *Week, units int64) (refunded []*lot, explained state.Decimal) {
+	if w.ExchangeDays&moneyRefund != 0 {
+		for i := len(lots) - 1; i >= 0 && findMissing(w.Exchanged, explained) != 0; i-- {
+			if lots[i].left > 0 {
+				refunded, explained = append(refunded, &lots[i]), saturatingAdd(explained, lots[i].left)
+			}
+		}
+		if isSameAmount(explained, w.Exchanged) {
+			return refunded, explained
 		}
 	}
+	for i := len(lots) - 1; i >= 0; i-- {
+		if l := &lots[i]; l.hasPrice(w.Exchanged, units) {
+			return []*lot{l}, min(w.Exchanged, l.left+roundingError)
+		}
+	}
+	return nil, 0
+}
+
+// findRefundedLots returns the lots that explain most of a refund, the largest first, and the amount that they explain.
+// They are as many of the latest lots as can have held the units.
+func findRefundedLots(lots []lot, amount state.Decimal, units int64) (refunded []*lot, explained state.Decimal) {
 	latest, covered := listLatestLots(lots, amount, units)
 	if units == 1 && covered < amount-amount/rateChangeDivisor {
 		i := slices.IndexFunc(latest, func(l *lot) bool { return l.left >= amount-amount/priceGapDivisor })
@@ -232,7 +273,7 @@ func (p *PartialProfile) bookRefund(l *lot, scale *spendScale) {
 }
 
 // addTurnover adds an amount to both the spending and the refunds of a listed lot, in place. That leaves its net spend
-// as it is, and changes the share that the customer has kept (see [computeKeptShare]).
+// as it is, and changes the share that the customer has kept (see [spendScale.computeKeptShare]).
 func (p *PartialProfile) addTurnover(l *lot, amount state.Decimal) {
 	p.Weeks = addEntry(p.Weeks, Week{Week: l.day / daysPerWeek, Spent: amount, Refunded: amount})
 	l.purchases[0].mergeFrom(&Purchase{Spent: amount, Refunded: amount})

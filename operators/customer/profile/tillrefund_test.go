@@ -29,6 +29,13 @@ func tillRefund(day int64, prices ...state.Decimal) event.Fact {
 	return f
 }
 
+// moneyRefund is a receipt with only a negative price.
+func moneyRefund(day int64, amount state.Decimal) event.Fact {
+	f := tillRefund(day, amount)
+	f.Items[0].SKU = ""
+	return f
+}
+
 // A refund at a till counts like one that names its purchase, in any order and from any identifier.
 func TestTillRefundsFindTheirPurchase(t *testing.T) {
 	sale, refund := tillReceipt, tillRefund
@@ -58,6 +65,11 @@ func TestTillRefundsFindTheirPurchase(t *testing.T) {
 		{"one part named", list{sale(0, 60, 40), named(5, 0, 60)}, list{refund(9, 40)}, list{named(9, 0, 40)}, 0},
 		{"with its discount", list{sale(0, 100, -20)}, list{refund(9, 80)}, list{named(9, 0, 80)}, 0},
 		{"with its discount as a line", list{sale(0, 100, -20)}, list{refund(9, 100, -20)}, list{named(9, 0, 80)}, 0},
+		{"the first purchase, with its discount", list{sale(0, 100, -30)}, list{refund(1, 100, -30)},
+			list{named(1, 0, 70)}, 0},
+		{"one of two sizes", list{sale(0, 20), sale(7, 20, 20)}, list{refund(8, 20)}, list{named(8, 7, 20)}, 2},
+		{"two days in one line of money", list{sale(0, 100), sale(1, 90)}, list{moneyRefund(2, 190)},
+			list{named(2, 0, 100), named(2, 1, 90)}, 0},
 		{"less a fee", list{sale(0, 100)}, list{refund(9, 95)}, list{named(9, 0, 95)}, 0},
 		{"not a later week's purchase", list{sale(20, 100)}, list{refund(1, 100)}, nil, 1},
 	} {

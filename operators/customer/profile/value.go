@@ -70,14 +70,18 @@ func (r *ValueRules) valueIndex(p *PartialProfile, now state.Time) (index state.
 	}
 	t.Channels = shareList(&r.channels, r.channelBuf)
 	t.ChannelFactor = r.ChannelFactors[min(max(1, len(t.Channels)), len(r.ChannelFactors))-1].Factor
-	var paidDays, keptShare state.Decimal
+	h, bought := p.purchaseHistory(now)
+	var keptShare state.Decimal
 	if r.level >= feature.EarnedValue {
-		paidDays, keptShare = r.sumPaidDays(p, dayOf(now))
-		t.Behaviour = saturatingAdd(r.computeBehaviour(p, dayOf(now)), paidDays)
+		worth, paid := r.sumPaidDays(p, dayOf(now))
+		t.Behaviour = saturatingAdd(r.computeBehaviour(p, dayOf(now)), worth)
+		if paid.count > 0 { // otherwise the forecast is of purchases that are worth nothing
+			h, keptShare = paid.narrowHistory(p, h), paid.keptShares/state.Decimal(paid.count)
+		}
 	} else {
 		t.Behaviour = r.computeLegacyBehaviour(p, dayOf(now))
 	}
-	if h, bought := p.purchaseHistory(now); bought {
+	if bought {
 		t.Alive = probabilityAlive(&r.Purchases, h)
 		t.Purchases = mulDecimal(t.Alive, forecastPurchases(&r.Purchases, h))
 		t.Spend = forecastSpend(&r.Spend, h)
