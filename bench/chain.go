@@ -58,6 +58,10 @@ type ChainResult struct {
 	CountsPerSecond float64 `json:"counts_per_second"` // while the opening stock was loaded
 	HotMiB          float64 `json:"hot_mib"`           // of rows in memory at the end
 	CPUSeconds      float64 `json:"cpu_seconds"`
+
+	// CPUPerOrder is the whole process's CPU time from the first order until all rows are written and indexed.
+	// It includes the warm-up, whose backlog can't be told apart from the measured orders.
+	CPUPerOrder float64 `json:"cpu_per_order_us"`
 }
 
 // Chain measures orders beside till sales, counts and lookups: first among eight stores, and then among many. See [chainGenerator].
@@ -181,6 +185,10 @@ func (r *chainRun) measureChain(ctx context.Context, report *Report) error {
 	if err := r.openStores(ctx); err != nil {
 		return err
 	}
+	// The orders must not pay for writing and indexing the opening stock.
+	if err := finishDeferredWork(ctx, r.cluster); err != nil {
+		return err
+	}
 	front, err := openStorefront(leaderOf(r.cluster), r.cfg.Duration)
 	if err != nil {
 		return err
@@ -200,7 +208,7 @@ func (r *chainRun) offerLoad(ctx context.Context, report *Report) error {
 	if _, err := fmt.Fprintf(r.progress, "offering %g orders/s and as many other events for %v after a warm-up of %v\n", r.cfg.Rate, r.cfg.Duration, r.cfg.Warmup); err != nil {
 		return err
 	}
-	warmups := 2 * r.cfg.warmupEvents()
+	warmups, cpuBefore := 2*r.cfg.warmupEvents(), cpuSeconds()
 	r.front.began, r.orders.phaseAt = s.dueAt(warmups), r.front.findPhase
 	r.orders.setSchedule(s.everyNth(2, 0))
 	if _, err := s.offerEvents(ctx, 0, warmups, r.publishEvents); err != nil {
@@ -216,5 +224,9 @@ func (r *chainRun) offerLoad(ctx context.Context, report *Report) error {
 		return err
 	}
 	m.fillReport(report, busy, r.leaderships.Load())
+	if err := finishDeferredWork(ctx, r.cluster); err != nil {
+		return err
+	}
+	r.result.CPUPerOrder = round3((cpuSeconds() - cpuBefore) * 1e6 / float64(max(1, r.cfg.totalEvents())))
 	return nil
 }

@@ -19,7 +19,8 @@ func TestChainMeasuresBothChains(t *testing.T) {
 		t.Errorf("events = %d, checks %+v; want 120, and one doubled in each chain", r.Events, r.Checks)
 	}
 	for _, c := range []ChainResult{r.Chain.Small, r.Chain.Large} {
-		if c.WithLookups.P50 <= 0 || c.WithoutLookups.P50 <= 0 || c.Lookups.P50 <= 0 || c.CountsPerSecond <= 0 || c.Lines < 150 || c.UnfilledLines > 0 {
+		if c.WithLookups.P50 <= 0 || c.WithoutLookups.P50 <= 0 || c.Lookups.P50 <= 0 || c.CountsPerSecond <= 0 || c.CPUPerOrder <= 0 ||
+			c.Lines < 150 || c.UnfilledLines > 0 {
 			t.Errorf("result = %+v; want all of it measured, and each line filled", c)
 		}
 	}

@@ -20,8 +20,9 @@ There is one POS sale or stock count per order. For half of the run, a storefron
 queries the HTTP API for nearest stores, availability, quotes and full stock lists.
 
 The load runs twice, first with eight stores. Latency runs from an order's scheduled time
-until its decision is replicated. There is no broker. The exit code is 1 if stock is
-oversold or a decision is lost or duplicated.`,
+until its decision is replicated. CPU per order covers the whole process, including the
+warm-up, the other events and the lookups, until all rows are written and indexed. There
+is no broker. The exit code is 1 if stock is oversold or a decision is lost or duplicated.`,
 		Example: `  anabranch bench chain -o json
   anabranch bench chain --stores 500 --skus 100 --max-lines 3 --durability memory`,
 	}
@@ -41,6 +42,7 @@ func addChainRows(t *ui.Table, c *bench.ChainTimes) {
 	for _, r := range []bench.ChainResult{c.Small, c.Large} {
 		t.AddRow(fmt.Sprint(r.Stores, " stores"), fmt.Sprintf("%.0f counts/s at the opening; %.0f MiB of rows in memory; CPU %.1f s", r.CountsPerSecond, r.HotMiB, r.CPUSeconds))
 		t.AddRow("  decided", fmt.Sprintf("%d lines, of them %d unfilled; %.2f parcels an order", r.Lines, r.UnfilledLines, r.ParcelsPerOrder))
+		t.AddRow("  CPU per order", fmt.Sprintf("%.0f µs of the whole process, until all rows are written and indexed", r.CPUPerOrder))
 		t.AddRow("  with lookups", formatLatency(r.WithLookups))
 		t.AddRow("  without", formatLatency(r.WithoutLookups))
 		t.AddRow("  a lookup", formatLatency(r.Lookups))
