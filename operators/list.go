@@ -69,3 +69,18 @@ type Listing interface {
 	// Show gives the content of the item. It is ignored unless that is wanted.
 	Show(item state.Visitable)
 }
+
+// ItemKeeper is a [Listing] that remembers items from one read of a key to the next; see [KeepItems].
+type ItemKeeper interface {
+	KeepItems(edition uint64, changed state.Time) (isKept bool)
+}
+
+// KeepItems spares the list index a read of many rows. Call it before the key's first Add, and add nothing if it
+// reports true. The index then keeps the key's items, and raises their times to changed if they are earlier.
+//
+// So the edition must be new whenever the items' ids or tags change, or their times change in any other way.
+// Edition 0 keeps nothing.
+func KeepItems(to Listing, edition uint64, changed state.Time) (isKept bool) {
+	keeper, canKeep := to.(ItemKeeper)
+	return canKeep && edition != 0 && keeper.KeepItems(edition, changed)
+}

@@ -131,3 +131,31 @@ func TestIndexFollowsTheReplicas(t *testing.T) {
 		})
 	}
 }
+
+// The SKU has so many shelves that the index keeps its item, unless a location is added.
+func TestStockOfManyLocationsFollowsItsChanges(t *testing.T) {
+	s := openShop(t, 1, func(cfg *assembly.Config) { cfg.Durability = "memory" })
+	count := func(location string, second int) {
+		s.SendEvent("stock.counted", "'sku':'mug','location':'%s','quantity':1,'time':'%s'", location, indextest.TimeOf(second))
+	}
+	wantChanged := func(second, locations int) {
+		t.Helper()
+		between := "from=" + indextest.TimeOf(second) + "&until=" + indextest.TimeOf(second+1)
+		s.WantList("stock?"+between, "sku locations", fmt.Sprint("mug ", locations))
+		s.WantList("stock?location=S0&"+between, "sku locations", "mug 1")
+	}
+	for n := range 20 {
+		count(fmt.Sprint("S", n), 10)
+	}
+	wantChanged(10, 20)
+	count("S1", 30)
+	wantChanged(30, 20)
+	count("S2", 20)
+	wantChanged(30, 20)
+	s.WantList("stock?location=new", "sku")
+	count("new", 5)
+	wantChanged(30, 21)
+	s.WantList("stock?location=new", "sku", "mug")
+	count("S3", 15)
+	wantChanged(30, 21)
+}

@@ -4,9 +4,11 @@ import (
 	"encoding/binary"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/zeebo/xxh3"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
 
@@ -19,6 +21,8 @@ type segment struct {
 	unused  int    // bytes of records, which are zeroed
 	recheck uint32 // no entry is to be read again before this second; 0: none ever is
 	err     error  // why the shard could not be read
+
+	editions map[string]uint64 // by key, of those that gave one to operators.KeepItems and have lost no item since
 }
 
 // entry is the part of an item that rules most of them out. The rest is its record, which is packed
@@ -46,7 +50,12 @@ func bitsOf(tag uint32) uint64 {
 	return 1<<(tag&63) | 1<<(tag>>6&63) | 1<<(tag>>12&63) | 1<<(tag>>18&63)
 }
 
-func (g *segment) countBytes() int64 { return int64(cap(g.entries)*entryBytes + cap(g.records)) }
+// editionBytes estimates the memory of an edition with its key.
+const editionBytes = 64
+
+func (g *segment) countBytes() int64 {
+	return int64(cap(g.entries)*entryBytes + cap(g.records) + len(g.editions)*editionBytes)
+}
 
 // readNames returns an entry's key and id, and where the length of its tags is.
 func (g *segment) readNames(e *entry) (key, id []byte, next int) {
@@ -89,8 +98,8 @@ func (g *segment) appendDue(keys []string, now state.Time) []string {
 	return keys
 }
 
-// replaceKeys deletes the items of sorted keys, and adds those of another segment.
-func (g *segment) replaceKeys(keys []string, with *segment) {
+// replaceKeys deletes the items of sorted keys, unless a builder has kept them, and adds those that it has built.
+func (g *segment) replaceKeys(keys []string, with *builder) {
 	var hashes [128]uint64 // a bit for each key, which spares most entries the search
 	for _, key := range keys {
 		h := hashKey(key)
@@ -101,9 +110,17 @@ func (g *segment) replaceKeys(keys []string, with *segment) {
 			return false
 		}
 		key, _, _ := g.readNames(e)
+		changed, isKept := with.kept[string(key)]
+		if isKept {
+			e.time = max(e.time, changed)
+			return false
+		}
 		_, found := slices.BinarySearch(keys, string(key))
 		return found
 	})
+	for key, edition := range with.editions {
+		g.setEdition(key, edition)
+	}
 	if g.unused > len(g.records)/4 {
 		g.compact()
 	}
@@ -116,10 +133,21 @@ func (g *segment) replaceKeys(keys []string, with *segment) {
 	g.records = append(g.records, with.records...)
 }
 
+func (g *segment) setEdition(key string, edition uint64) {
+	if g.editions == nil {
+		g.editions = map[string]uint64{}
+	}
+	g.editions[key] = edition
+}
+
 func (g *segment) deleteEntries(isDeleted func(*entry) bool) {
 	kept := g.entries[:0]
 	for i := range g.entries {
 		if e := &g.entries[i]; isDeleted(e) {
+			if len(g.editions) > 0 {
+				key, _, _ := g.readNames(e)
+				delete(g.editions, string(key))
+			}
 			_, record := g.readTags(e)
 			g.unused += len(record)
 			clear(record) // it may name an erased person
@@ -149,15 +177,44 @@ type builder struct {
 	key    string
 	tagsAt int // in records; 0 while an item is left out
 
+	known   map[string]uint64     // the editions of the segment that is being updated; nil if it is replaced whole
+	kept    map[string]state.Time // by key: the time that its items are raised to
+	edition uint64                // of the key; 0 if it gave none, or one of its items is left out
+
 	// A key may have thousands of rows, so the update also rests within one.
 	rest  func()
 	steps int
+}
+
+// readKey builds or keeps the items of a reader's key.
+func (b *builder) readKey(r operators.Reader, read func(operators.Reader, operators.Listing)) {
+	before := len(b.entries)
+	b.key, b.edition = r.Key(), 0
+	read(r, b)
+	// An edition is deleted with its key's items, so a key without items must have none.
+	if b.edition != 0 && len(b.entries) > before {
+		b.setEdition(strings.Clone(b.key), b.edition)
+	}
+}
+
+// KeepItems implements operators.ItemKeeper.
+func (b *builder) KeepItems(edition uint64, changed state.Time) bool {
+	if b.known[b.key] != edition {
+		b.edition = edition
+		return false
+	}
+	if b.kept == nil {
+		b.kept = map[string]state.Time{}
+	}
+	b.kept[strings.Clone(b.key)] = changed
+	return true
 }
 
 // Add implements operators.Listing, as do the methods below.
 func (b *builder) Add(id string, at state.Time) {
 	b.countStep()
 	if b.tagsAt = 0; at < b.since && b.since != 0 {
+		b.edition = 0 // a later time may bring the item back
 		return
 	}
 	if id == "" || len(id) > math.MaxUint16 {

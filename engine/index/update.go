@@ -199,12 +199,15 @@ func (s *stage) listOutdated(shard state.Shard, changed []byte, now state.Time) 
 func (w *updater) updateSegments(ctx context.Context, v *view.View, s *stage, shard state.Shard, keys []string, whole bool) (err error) {
 	w.fresh = w.fresh[:0]
 	for _, src := range s.sources {
-		w.fresh = append(w.fresh, builder{since: src.list.since, rest: w.rest})
+		b := builder{since: src.list.since, rest: w.rest}
+		if !whole {
+			b.known = src.segments[shard].editions
+		}
+		w.fresh = append(w.fresh, b)
 	}
 	readItems := func(r operators.Reader) error {
 		for i, src := range s.sources {
-			w.fresh[i].key = r.Key()
-			src.read(r, &w.fresh[i])
+			w.fresh[i].readKey(r, src.read)
 		}
 		w.rest()
 		return ctx.Err()
@@ -233,7 +236,7 @@ func (w *updater) updateSegments(ctx context.Context, v *view.View, s *stage, sh
 			if whole || err != nil {
 				*g = segment{err: err}
 			}
-			g.replaceKeys(keys, &w.fresh[i].segment)
+			g.replaceKeys(keys, &w.fresh[i])
 		})
 	}
 	clear(w.fresh)

@@ -64,6 +64,9 @@ func (tx *txn) storeChanges() error {
 	tx.checkInvariants()
 	tx.updateAlerts()
 	tx.recorder.storeBookings()
+	if tx.accounts.ListEdition != 0 {
+		tx.accounts.summarizeShelves(tx.shelves)
+	}
 	if tx.accounts != tx.before {
 		tx.o.accounts.Set(tx.c, "", tx.accounts)
 	}
@@ -103,6 +106,9 @@ func (tx *txn) storeChanges() error {
 func (tx *txn) storeShelf(sh *shelf) {
 	if wereMany := tx.o.shelves.Put(tx.c, new(sh.row), sh.stored); !wereMany {
 		return
+	}
+	if tx.accounts.ListEdition == 0 {
+		tx.indexer.beginSummary()
 	}
 	if status := tx.indexer.readIndexState(); status == indexNeedless {
 		tx.o.shelves.joinRows(tx.c)

@@ -3,6 +3,7 @@ package inventory
 import (
 	"cmp"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/tenant"
 	"anabranch.dev/state"
@@ -48,12 +49,50 @@ type StockItem struct {
 	Changed   state.Time `v:"changed"`  // event time of the last movement or count
 }
 
+// The list index needs only the locations of an SKU and the time of its last change. The simple way is to read all its
+// shelves whenever one changes, but a chain has thousands. So the accounts of an SKU with many shelves have a summary:
+//
+//   - While ListEdition stays the same, no shelf is added, and no shelf's time goes back.
+//   - ListChanged is the latest time that any shelf was given in this edition.
+//
+// The index reads the shelves once for each edition. The summary therefore need not cover older changes, and can begin
+// at any moment. Once begun it goes on, even if the shelves become one row.
+
+// changedAt returns the event time of the last movement or count.
+func (s *Shelf) changedAt() state.Time { return max(s.Moved, s.Counted) }
+
+// beginSummary stores the first edition. The call's other changes of the accounts must be made already.
+func (ix *indexer) beginSummary() {
+	if ix.c.Level() >= feature.ShelfSummaries {
+		ix.accounts.ListEdition = 1
+		ix.o.accounts.Set(ix.c, "", ix.accounts)
+	}
+}
+
+// summarizeShelves changes nothing for a call that only reserves, which therefore does not store the accounts.
+func (a *Accounts) summarizeShelves(shelves []*shelf) {
+	for _, sh := range shelves {
+		switch now, before := sh.row.changedAt(), sh.before.changedAt(); {
+		case sh.stored == nil || now < before:
+			a.ListEdition, a.ListChanged = a.ListEdition+1, 0
+		case now > before:
+			a.ListChanged = max(a.ListChanged, now)
+		}
+	}
+}
+
 func (o *Operator) addStockItem(r operators.Reader, to operators.Listing) {
+	if o.shelves.listFew(r) == nil {
+		accounts, _ := o.accounts.Get(r, "")
+		if operators.KeepItems(to, accounts.ListEdition, accounts.ListChanged) {
+			return
+		}
+	}
 	var shelves []*Shelf
 	var changed state.Time
 	o.shelves.Scan(r, "", func(_ string, s *Shelf) bool {
 		if to.Selects(operators.FilterLocation, s.Location) {
-			shelves, changed = append(shelves, s), max(changed, s.Moved, s.Counted)
+			shelves, changed = append(shelves, s), max(changed, s.changedAt())
 		}
 		return true
 	})

@@ -297,6 +297,10 @@ type Accounts struct {
 
 	// OpenPage has the newest movements. It is no account, but changes with them, and a row of its own would cost more.
 	OpenPage *journal.Page `v:"open_page" since:"feature.ShelfHistory" rare:"true"`
+
+	// ListEdition and ListChanged summarize many shelves for the stock list; see lists.go. They are here for the same reason.
+	ListEdition uint64     `v:"list_edition" since:"feature.ShelfSummaries" rare:"true"`
+	ListChanged state.Time `v:"list_changed" since:"feature.ShelfSummaries" rare:"true"`
 }
 
 // Sum is zero in a consistent ledger.

@@ -68,7 +68,7 @@ type LedgerAnswer struct {
 
 func (o *Operator) answerLedger(r operators.Reader, q *LedgerQuestion) (*LedgerAnswer, error) {
 	accounts, known := o.accounts.Get(r, "")
-	accounts.OpenPage = nil
+	accounts.OpenPage, accounts.ListEdition, accounts.ListChanged = nil, 0, 0
 	a := &LedgerAnswer{SKU: r.Key(), Accounts: accounts, Sum: accounts.Sum(),
 		Open: int64(o.book.CountClaims(r)), Backorders: int64(o.backorders.CountLines(r))}
 	if !known && a.Open == 0 && a.Backorders == 0 {

@@ -930,18 +930,27 @@ func (x *Find) Visit(v state.Visitor) {
 func (x *Accounts) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).Int(x.Supplier).Int(x.OnHand).Int(x.InTransit).Int(x.Sold).Int(x.Returned).Int(x.Shrink).Int(x.Found))
-		if e.Level() >= feature.ShelfHistory && (x.OpenPage != nil) {
+		if e.Level() >= feature.ShelfHistory && (x.OpenPage != nil || x.ListEdition != 0 || x.ListChanged != 0) {
 			e.End(e.Fields(1).Optional(e, x.OpenPage != nil, x.OpenPage))
+		}
+		if e.Level() >= feature.ShelfSummaries && (x.ListEdition != 0 || x.ListChanged != 0) {
+			e.End(e.Fields(2).Uint(x.ListEdition).Int(int64(x.ListChanged)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(7).Int(&x.Supplier).Int(&x.OnHand).Int(&x.InTransit).Int(&x.Sold).Int(&x.Returned).Int(&x.Shrink).Int(&x.Found)
 		if d.Level() >= feature.ShelfHistory && d.VisitsRare(false) {
 			state.VisitOptional(v, "open_page", &x.OpenPage)
 		}
+		if d.Level() >= feature.ShelfSummaries && d.VisitsRare(false) {
+			d.Fields(2).Uint(&x.ListEdition).Int((*int64)(&x.ListChanged))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(63)
-		if b.Level() >= feature.ShelfHistory && (x.OpenPage != nil) {
+		if b.Level() >= feature.ShelfHistory && (x.OpenPage != nil || x.ListEdition != 0 || x.ListChanged != 0) {
 			b.Add(5).AddStruct(x.OpenPage != nil, x.OpenPage)
+		}
+		if b.Level() >= feature.ShelfSummaries && (x.ListEdition != 0 || x.ListChanged != 0) {
+			b.Add(18)
 		}
 	} else {
 		v.Int("supplier", &x.Supplier)
@@ -951,8 +960,12 @@ func (x *Accounts) Visit(v state.Visitor) {
 		v.Int("returned", &x.Returned)
 		v.Int("shrink", &x.Shrink)
 		v.Int("found", &x.Found)
-		if v.Level() >= feature.ShelfHistory && state.VisitsRare(v, x.OpenPage != nil) {
+		if v.Level() >= feature.ShelfHistory && state.VisitsRare(v, x.OpenPage != nil || x.ListEdition != 0 || x.ListChanged != 0) {
 			state.VisitOptional(v, "open_page", &x.OpenPage)
+		}
+		if v.Level() >= feature.ShelfSummaries && state.VisitsRare(v, x.ListEdition != 0 || x.ListChanged != 0) {
+			v.Uint("list_edition", &x.ListEdition)
+			v.Time("list_changed", &x.ListChanged)
 		}
 	}
 }

@@ -299,6 +299,7 @@ const (
 	ScanPauses      = 8 // a visit continues through the pauses in which a phone does not scan for beacons
 	SharedGTINs     = 8 // two products with the same GTIN raise an alert
 	SharedPositions = 8 // distinct changes at the same database log position are not treated as duplicates
+	ShelfSummaries  = 8 // an SKU with many inventory positions records their latest change, so the list index need not read them
 	StyleInterest   = 8 // interest in a style counts for the style's variants
 	Subjects        = 8 // activity, consent, traits and erasure apply only to the person whom an event is about
 	UnpausedWalks   = 8 // background scans of customers, products and counted items do not pause during a replay or backlog
