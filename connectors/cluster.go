@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -90,6 +91,23 @@ const (
 	// Stale answers from this node's replica, which may be behind.
 	Stale Consistency = "stale"
 )
+
+type readStartKey struct{}
+
+// BeginRead makes the linearizable queries of a context the parts of one read that begins now. Each sees all that was
+// acknowledged before this call, but may miss what was acknowledged later. In return, the queries that this node
+// answers as a leader share one check of its leadership.
+//
+// So don't use the context to read what the request has written since, or what an answer from another key points to.
+func BeginRead(ctx context.Context) context.Context {
+	return context.WithValue(ctx, readStartKey{}, time.Now())
+}
+
+// FindReadStart returns when [BeginRead] was called for a context.
+func FindReadStart(ctx context.Context) (start time.Time, found bool) {
+	start, found = ctx.Value(readStartKey{}).(time.Time)
+	return start, found
+}
 
 // Reply is the outcome of a submitted event.
 type Reply struct {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -12,24 +13,33 @@ import (
 )
 
 // leaderChecks confirms for linearizable reads that this replica still leads. Waiting reads
-// share one check, but a read only uses a check that began after it arrived.
+// share one check, but a read only uses a check that began after it arrived. The queries
+// of a [connectors.BeginRead] all arrived at that call.
 type leaderChecks struct {
 	consensus *consensus
 
 	mu   sync.Mutex   // guards what follows
 	next *leaderCheck // not begun yet
 	busy bool         // runChecks is running
+	last *leaderCheck // the latest that has succeeded
 }
 
 type leaderCheck struct {
-	done chan struct{}
-	term uint64
-	err  error
+	done  chan struct{}
+	began time.Time // only its monotonic reading counts
+	term  uint64
+	err   error
 }
 
-// awaitCheck returns a term in which this replica certainly led after the call began.
-func (v *leaderChecks) awaitCheck(ctx context.Context) (term uint64, err error) {
+// awaitCheck returns a term in which this replica certainly led after the read began. Of the checks that have
+// ended, it uses only one of the term that the caller leads in.
+func (v *leaderChecks) awaitCheck(ctx context.Context, leads uint64) (term uint64, err error) {
+	start, hasStart := connectors.FindReadStart(ctx)
 	v.mu.Lock()
+	if hasStart && v.last != nil && v.last.term == leads && v.last.began.After(start) {
+		v.mu.Unlock()
+		return leads, ctx.Err()
+	}
 	if v.next == nil {
 		v.next = &leaderCheck{done: make(chan struct{})}
 	}
@@ -57,7 +67,13 @@ func (v *leaderChecks) runChecks() {
 		if check == nil {
 			return
 		}
+		check.began = time.Now()
 		check.term, check.err = v.consensus.confirmLeader()
+		if check.err == nil {
+			v.mu.Lock()
+			v.last = check
+			v.mu.Unlock()
+		}
 		close(check.done)
 	}
 }

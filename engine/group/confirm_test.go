@@ -69,3 +69,33 @@ func TestCheckOfALaterTerm(t *testing.T) {
 		t.Errorf("Fresh = %v; want %v", err, connectors.ErrUnavailable)
 	}
 }
+
+func TestQueriesOfOneReadShareACheck(t *testing.T) {
+	c := newTrio(t, nil)
+	leader := c.leader()
+	wantChecks := func(ctx context.Context, what string, want uint64) {
+		t.Helper()
+		before := leader.transport.confirmations.currentRound()
+		for range 3 {
+			err := leader.AwaitConsistency(ctx, connectors.Linearizable)
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		got := leader.transport.confirmations.currentRound() - before
+		if got != want {
+			t.Errorf("%s took %d checks; want %d", what, got, want)
+		}
+	}
+	wantChecks(t.Context(), "three queries", 3)
+	wantChecks(connectors.BeginRead(t.Context()), "one read of three queries", 1)
+	wantChecks(connectors.BeginRead(t.Context()), "the next read", 1)
+
+	// The leader does not know yet that it has lost its followers.
+	c.kill((leader.node + 1) % 3)
+	c.kill((leader.node + 2) % 3)
+	err := leader.AwaitConsistency(connectors.BeginRead(t.Context()), connectors.Linearizable)
+	if !errors.Is(err, connectors.ErrUnavailable) {
+		t.Errorf("a read that begins without a majority = %v; want %v", err, connectors.ErrUnavailable)
+	}
+}

@@ -41,7 +41,7 @@ func (r *reader) AwaitConsistency(ctx context.Context, c connectors.Consistency)
 	if planted.Is("group: deposed leader reads without asking") {
 		return r.replica.applied.waitFor(ctx, index)
 	}
-	switch term, err := r.checks.awaitCheck(ctx); {
+	switch term, err := r.checks.awaitCheck(ctx, l.term); {
 	case err != nil:
 		return err
 	case term != l.term: // elected again: another replica may have led in between

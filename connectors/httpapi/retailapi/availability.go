@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 
+	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
@@ -69,7 +70,7 @@ func (a *stockAPI) getAvailability(ctx context.Context, in *availabilityInput) (
 		answer *inventory.Availability
 		index  uint64
 	}
-	answers, err := backend.ReadEach(ctx, in.SKUs, func(ctx context.Context, sku string) (indexed, error) {
+	answers, err := backend.ReadEach(connectors.BeginRead(ctx), in.SKUs, func(ctx context.Context, sku string) (indexed, error) {
 		answer, index, err := backend.Query[inventory.Availability](ctx, a.Stages, "inventory", "stocked", sku, question, in.Consistency)
 		return indexed{answer, index}, err
 	})

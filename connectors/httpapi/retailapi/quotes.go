@@ -58,6 +58,7 @@ func (a *quoteAPI) quoteOrder(ctx context.Context, in *quoteInput) (*route.RawRe
 			return nil, problem.Of("quote", err)
 		}
 	}
+	ctx = connectors.BeginRead(ctx)
 	for { // each turn answers all that is missing, and takes the order one step further
 		answer, index, err := backend.Query[order.QuoteAnswer](ctx, a.Stages, "allocation", "quote", placed.Lines[0].SKU, q, in.Consistency)
 		switch {

@@ -101,6 +101,7 @@ func (a *stockAPI) readStock(ctx context.Context, in *stockInput) (*inventory.St
 
 // askInPages puts an answer together from pages, between which orders pass. Its index is that of the first.
 func (a *stockAPI) askInPages(ctx context.Context, in *stockInput, question *inventory.StockQuestion) (*inventory.StockAnswer, uint64, error) {
+	ctx = connectors.BeginRead(ctx)
 	answer, index, err := backend.Query[inventory.StockAnswer](ctx, a.Stages, "inventory", "stock", in.SKU, question, in.Consistency)
 	if err != nil || answer.Next == "" {
 		return answer, index, err
@@ -125,6 +126,7 @@ func (a *stockAPI) askBidPrices(ctx context.Context, sku string, consistency con
 	if !a.Stages.HasLevel(feature.PlaceSearch) {
 		return a.Stages.Ask(ctx, "inventory", "bids", sku, &operators.NoQuestion{}, consistency)
 	}
+	ctx = connectors.BeginRead(ctx)
 	askPage := func(from string) (*inventory.BidPricesAnswer, uint64, error) {
 		return backend.Query[inventory.BidPricesAnswer](ctx, a.Stages, "inventory", "bids_page", sku, &inventory.BidPricesQuestion{From: from}, consistency)
 	}
