@@ -2,6 +2,7 @@ package backend
 
 import (
 	"context"
+	"runtime"
 
 	"golang.org/x/sync/errgroup"
 )
@@ -17,11 +18,21 @@ func ReadEach[T, R any](ctx context.Context, items []T, read func(context.Contex
 	group.SetLimit(questionsAtOnce)
 	for i, item := range items {
 		group.Go(func() (err error) {
+			growStack()
 			results[i], err = read(ctx, item)
 			return err
 		})
 	}
 	return results, group.Wait()
+}
+
+// growStack gives a new goroutine the 16 KiB of stack that a query needs, while there are few frames to move. Otherwise the
+// stack doubles several times, also while the query holds the apply mutex, and that takes longer than most queries do.
+//
+//go:noinline
+func growStack() {
+	var frame [12 << 10]byte
+	runtime.KeepAlive(&frame)
 }
 
 // ReadFound is [ReadEach] without the results that are nil. Its list is never nil, so JSON shows it as [].
