@@ -159,7 +159,7 @@ func (s *StockPlace) Position() *hold.Position {
 	return p
 }
 
-func (fd *finder) describePlace(s *Shelf, q *StockQuestion, now state.Time) StockPlace {
+func (fd *finder) describePlace(s *Shelf, q *StockQuestion, hours *hoursCache) StockPlace {
 	o, r := fd.o, fd.c
 	p := StockPlace{Location: s.Location, Pool: s.Pool, OnHand: s.OnHand, Reserved: s.Marks.Reserved,
 		Withheld: s.Withheld, InTransit: s.InTransit, SafetyStock: fd.rules.safety, ATP: fd.rules.atp(s), Deficit: s.Found,
@@ -175,7 +175,7 @@ func (fd *finder) describePlace(s *Shelf, q *StockQuestion, now state.Time) Stoc
 		p.Acceptance = at.Probability
 	}
 	if l := o.lookupLocation(r, s.Location); l != nil {
-		p.Described, p.Hours = true, describeHours(&fd.zones, l, now)
+		p.Described, p.Hours = true, hours.findHours(&fd.zones, l)
 		if q.Near != nil && (l.Lat != 0 || l.Lon != 0) {
 			p.Distance = reference.Metres(q.Near.Lat, q.Near.Lon, l.Lat, l.Lon)
 		}
@@ -184,7 +184,7 @@ func (fd *finder) describePlace(s *Shelf, q *StockQuestion, now state.Time) Stoc
 }
 
 func (fd *finder) explainFigures(row *Shelf) *journal.Statement {
-	p := fd.describePlace(row, &StockQuestion{}, fd.c.LogTime())
+	p := fd.describePlace(row, &StockQuestion{}, &hoursCache{at: fd.c.LogTime()})
 	s := &journal.Statement{Location: p.Location, Pool: p.Pool, OnHand: p.OnHand, Reserved: p.Reserved, Withheld: p.Withheld,
 		SafetyStock: p.SafetyStock, ATP: p.ATP, Confidence: p.Confidence, InTransit: p.InTransit, Deficit: p.Deficit,
 		Blocked: p.Position().InDoubt, Counted: row.Counted, CountDocument: row.CountDocument}

@@ -2,6 +2,7 @@ package inventory
 
 import (
 	"cmp"
+	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -26,6 +27,37 @@ func describeHours(zones *reference.TimeZones, l *event.Location, at state.Time)
 		h.OpensAt = zones.NextChange(l, at)
 	}
 	return h
+}
+
+// hoursCache describes the hours of one answer's locations, all at one time. The stores of a chain share few
+// schedules, and describing one costs as much as the rest of a place.
+type hoursCache struct {
+	at      state.Time
+	entries [8]cachedHours // the oldest is replaced
+	added   int
+}
+
+type cachedHours struct {
+	location *event.Location
+	hours    *PlaceHours
+}
+
+// findHours returns what [describeHours] does. Locations may share the result, so it must not be changed.
+func (c *hoursCache) findHours(zones *reference.TimeZones, l *event.Location) *PlaceHours {
+	for _, known := range c.entries[:min(c.added, len(c.entries))] {
+		if haveSameHours(known.location, l) {
+			return known.hours
+		}
+	}
+	hours := describeHours(zones, l, c.at)
+	c.entries[c.added%len(c.entries)] = cachedHours{l, hours}
+	c.added++
+	return hours
+}
+
+// haveSameHours compares all fields that [describeHours] depends on.
+func haveSameHours(a, b *event.Location) bool {
+	return a.Opens == b.Opens && a.Closes == b.Closes && a.Timezone == b.Timezone && slices.Equal(a.Closed, b.Closed)
 }
 
 // resolveTime returns the time that a question is about. The log time of a quiet group stands still, so the

@@ -205,3 +205,38 @@ func TestHoursFollowTheLaterClock(t *testing.T) {
 		}
 	}
 }
+
+// Each location differs from the first in one field, and they are more than an answer remembers.
+func TestEachPlaceOfAnAnswerHasItsOwnHours(t *testing.T) {
+	rig, at := newRigAt(t, 7), state.TimeOf(time.Date(2026, 11, 20, 12, 0, 0, 0, time.UTC)) // a Friday
+	locations := []event.Location{
+		{Opens: "09:00", Closes: "18:00", Timezone: "UTC"},
+		{Opens: "13:00", Closes: "18:00", Timezone: "UTC"},
+		{Opens: "09:00", Closes: "18:00", Timezone: "Europe/Berlin"},
+		{Opens: "09:00", Closes: "18:00", Timezone: "UTC", Closed: []string{"fri"}},
+	}
+	for minute := range 10 {
+		locations = append(locations, event.Location{Opens: "09:00", Closes: fmt.Sprint("19:0", minute), Timezone: "UTC"})
+	}
+	locations = append(locations, locations...)
+	for i := range locations {
+		l := &locations[i]
+		l.Location, l.Kind, l.Groups = fmt.Sprintf("shop-%02d", i), "store", []string{fmt.Sprint("only-", i)}
+		bookEvent(t, rig, "location", l, 0, 0)
+		bookEvent(t, rig, "stock.counted", &event.StockCounted{SKU: sku, Location: l.Location, Quantity: 1}, 0, 0)
+	}
+	listPlaces := func(group string) []inventory.StockPlace {
+		answer, err := rig.Query("inventory", "stock", sku, &inventory.StockQuestion{At: at, LocationGroup: group})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return answer.(*inventory.StockAnswer).Places
+	}
+	all := listPlaces("")
+	for i, l := range locations {
+		got, want := *all[i].Hours, *listPlaces(l.Groups[0])[0].Hours
+		if got != want {
+			t.Errorf("hours of %s = %+v among all; want %+v, as by itself", l.Location, got, want)
+		}
+	}
+}

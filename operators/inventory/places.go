@@ -44,8 +44,9 @@ func (o *Operator) answerStock(r operators.Reader, q *StockQuestion) (*StockAnsw
 	}
 	shelves = slices.DeleteFunc(shelves, func(s *Shelf) bool { return !tx.finder.isAskedFor(s, q, now) })
 	a.Places = slices.Grow(a.Places, len(shelves))
+	hours := hoursCache{at: now}
 	for _, s := range shelves {
-		a.Places = append(a.Places, tx.finder.describePlace(s, q, now))
+		a.Places = append(a.Places, tx.finder.describePlace(s, q, &hours))
 	}
 	a.ArrangePlaces(q)
 	return a, nil
