@@ -61,6 +61,7 @@ func (r *reader) queryCore(ctx context.Context, consistency connectors.Consisten
 	}
 	var queryErr error
 	index, err := r.replica.readState(func(c *core.Core, _ Store) { queryErr = query(c) })
+	r.replica.yieldToEntry()
 	return index, cmp.Or(err, queryErr)
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"runtime"
 	"time"
 
 	"anabranch.dev/connectors"
@@ -62,6 +63,16 @@ func (r *replica) endQueryTurn() { <-r.queryTurn }
 func (r *replica) letEntryPass() {
 	r.entryDue.Lock()
 	defer r.entryDue.Unlock()
+}
+
+// yieldToEntry is called after a query has released the apply mutex. An entry that has waited for the mutex is then next
+// on this processor, so it would wait on, until the query's response is encoded or another processor has woken up.
+func (r *replica) yieldToEntry() {
+	if r.entryDue.TryLock() {
+		r.entryDue.Unlock()
+		return
+	}
+	runtime.Gosched()
 }
 
 // peekCore runs fn between two entries, or returns the zero value if there is no state. It is
