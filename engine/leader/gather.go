@@ -1,17 +1,12 @@
 package leader
 
 import (
-	"cmp"
-	"math"
-	"slices"
-
 	"anabranch.dev/engine/core"
 	"anabranch.dev/state"
 )
 
 // gatherItems fills an entry from the queues and the sources, up to its size.
 func (p *Proposer) gatherItems(e *core.Entry, now state.Time) {
-	p.gatherLaneAcks(e, now)
 	for _, c := range p.controls {
 		e.Items = append(e.Items, core.Item{Control: c})
 	}
@@ -144,57 +139,10 @@ func (p *Proposer) gatherLanes(e *core.Entry, now state.Time, left int, alone bo
 	return p.lanes.popUpTo(left, alone, func(l *core.Lane) { e.Items = append(e.Items, core.Item{Lane: l}) })
 }
 
-// gatherLaneAcks adds only the highest acknowledgement of each lane.
-func (p *Proposer) gatherLaneAcks(e *core.Entry, now state.Time) {
-	if p.isHolding(now) || len(p.laneAcks) == 0 {
-		return
-	}
-	slices.SortFunc(p.laneAcks, func(a, b core.LaneAck) int {
-		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To), cmp.Compare(b.Through, a.Through))
-	})
-	acks := slices.CompactFunc(p.laneAcks, func(a, b core.LaneAck) bool { return a.From == b.From && a.To == b.To })
-	for i := range acks {
-		e.Items = append(e.Items, core.Item{LaneAck: &acks[i]})
-	}
-	p.laneAcks = nil
-}
-
 func (p *Proposer) gatherMoves(e *core.Entry, now state.Time) {
 	if p.isHolding(now) {
 		return
 	}
 	e.Items = append(e.Items, p.moves...)
 	p.moves = nil
-}
-
-// acksDue reports whether the queued acknowledgements need an entry of their own. They
-// only trim the outbox, so they wait briefly for an entry that is proposed anyway; an
-// entry per transaction would double the log.
-func (p *Proposer) acksDue(now state.Time) bool {
-	return len(p.acks) > 0 && (now >= p.ackBy || p.isOutboxFull())
-}
-
-// acksPending reports whether acknowledgements are queued or in flight.
-func (p *Proposer) acksPending() bool { return len(p.acks)+len(p.unapplied) > 0 }
-
-// gatherAcks puts the queued acknowledgements first in an entry. They carry the lowest
-// progress offset of all unapplied ones, from which the next leader reads: an earlier
-// entry may still fail, and its acknowledgements then come after these.
-func (p *Proposer) gatherAcks(e *core.Entry) {
-	if len(p.acks) == 0 {
-		return
-	}
-	p.unapplied[e] = p.acks
-	from := int64(math.MaxInt64)
-	for _, some := range p.unapplied {
-		for i := range some {
-			from = min(from, some[i].Progress)
-		}
-	}
-	acks := make([]core.Item, len(p.acks), len(p.acks)+len(e.Items))
-	for i, ack := range p.acks {
-		ack.Progress = from
-		acks[i] = core.Item{Ack: &ack}
-	}
-	e.Items, p.acks, p.ackBy = append(acks, e.Items...), nil, 0
 }

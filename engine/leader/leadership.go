@@ -62,6 +62,7 @@ type Start struct {
 	Outboxes      []Outbox
 	Moved         []state.Shard // that have changed groups, here or elsewhere
 	Away          []state.Shard // that are not served here
+	Frozen        []state.Shard // those of Away that wait to leave
 	Progress      int64         // offset in the progress partition to read on from
 	Lanes         []core.LaneOut
 	OutboxRecords int
@@ -90,6 +91,11 @@ func ReadStart(c *core.Core) Start {
 		}
 		if !c.ServesShard(p.Shard) {
 			s.Away = append(s.Away, p.Shard)
+		}
+	}
+	for _, m := range c.Moves() {
+		if m.Phase == core.PhaseFrozen {
+			s.Frozen = append(s.Frozen, m.Shard)
 		}
 	}
 	for _, shard := range c.Shards() {

@@ -24,12 +24,13 @@ type Proposer struct {
 	founding  uint64 // level that the cluster was formed at
 
 	acks         []core.Ack
-	ackBy        state.Time // when acks get an entry of their own; 0 if not set yet
 	laneAcks     []core.LaneAck
+	ackBy        state.Time // when those get an entry of their own; 0 if not set yet
 	controls     []*core.Control
 	moves        []core.Item // steps of moving shards
 	lanes        queue[*core.Lane]
 	away         map[state.Shard]bool // not served here: on the move, or another group's
+	frozen       map[state.Shard]bool // those of away that wait to leave
 	hold         hold                 // of laneAcks and lanes
 	commands     queue[waitingCommand]
 	waiting      []waitingCommand // for a backlog, in order of arrival
@@ -59,12 +60,15 @@ type Proposer struct {
 }
 
 func newProposer(cfg Config, limits Limits, in *Intake, sent *Lanes, s Start) *Proposer {
-	away := map[state.Shard]bool{}
+	away, frozen := map[state.Shard]bool{}, map[state.Shard]bool{}
 	for _, shard := range s.Away {
 		away[shard] = true
 	}
+	for _, shard := range s.Frozen {
+		frozen[shard] = true
+	}
 	p := &Proposer{
-		unapplied: map[*core.Entry][]core.Ack{}, entryBytes: limits.EntryBytes,
+		unapplied: map[*core.Entry][]core.Ack{}, entryBytes: limits.EntryBytes, frozen: frozen,
 		away: away, codec: cfg.Codec, replay: cfg.Clock == core.ClockReplay, limits: limits, intake: in, keepAlive: cfg.KeepAliveEvery,
 		clock: &in.logClock, level: s.Level, founding: cfg.Level, plan: cfg.Plan,
 		nextTimer: s.NextTimer, records: s.OutboxRecords, bytes: s.OutboxBytes, outgoing: sent, paused: s.Paused && !planted.Is("leader: a new leader forgets the pause"),
@@ -124,9 +128,6 @@ func (p *Proposer) NextEntry(now state.Time) *core.Entry {
 	if n := len(p.inFlight); p.deposed || n >= p.limits.InFlight || n > 0 && p.pendingBytes(now) < p.entryBytes || p.isSettingClock() {
 		return nil
 	}
-	if len(p.acks) > 0 && p.ackBy == 0 {
-		p.ackBy = now + p.limits.AckWithin
-	}
 	e := &core.Entry{Level: p.level}
 	if p.replay {
 		e.Time = p.intake.merge.commonTime()
@@ -146,7 +147,7 @@ func (p *Proposer) NextEntry(now state.Time) *core.Entry {
 		return nil
 	}
 	p.lastProposed = now
-	p.gatherAcks(e)
+	p.gatherAcks(e, now)
 	if p.barrier {
 		p.barrier, p.proof = false, e
 	}
@@ -204,9 +205,6 @@ func (p *Proposer) pendingBytes(now state.Time) int {
 
 // RequestEntry requests an entry soon, even an empty one.
 func (p *Proposer) RequestEntry() { p.barrier = true }
-
-// FlushAcks requests an entry if acknowledgements are queued.
-func (p *Proposer) FlushAcks() { p.barrier = p.barrier || len(p.acks) > 0 }
 
 // handleApplied ends the oldest entry in flight. It reports whether that entry proves that we
 // still led after the last barrier was requested.
@@ -317,7 +315,7 @@ func (p *Proposer) wakeAt(now state.Time) (at state.Time) {
 	if p.hold.id != "" {
 		at = earlierDeadline(at, max(p.hold.until, now))
 	}
-	if len(p.acks) > 0 {
+	if p.hasAcks(now) {
 		at = earlierDeadline(at, max(p.ackBy, now))
 	}
 	if p.keepAlive != 0 {

@@ -14,14 +14,17 @@ func (t *Leadership) applyShardChanges(changes []core.ShardChange) {
 		switch ch := &changes[i]; ch.Change {
 		case core.ShardFrozen:
 			t.Intake.removeShard(ch.Shard)
+			t.Proposer.frozen[ch.Shard] = true
 			t.Proposer.blockShard(ch.Shard)
 		case core.ShardThawed:
+			delete(t.Proposer.frozen, ch.Shard)
 			delete(t.Proposer.away, ch.Shard)
 			t.Lanes.resendTo(ch.Shard)
 		case core.ShardArrived:
 			delete(t.Proposer.away, ch.Shard)
 			t.Delivery.shards[uint64(ch.Shard)] = &Outbox{Shard: uint64(ch.Shard), Acked: ch.Acked, End: ch.End}
 		case core.ShardLeft:
+			delete(t.Proposer.frozen, ch.Shard)
 			delete(t.Delivery.shards, uint64(ch.Shard))
 			t.Proposer.blockShard(ch.Shard)
 			t.Lanes.dropFrom(ch.Shard)
