@@ -54,7 +54,8 @@
 //
 // Start at [Core.Apply]. An event passes ingest.go, dispatch.go, invoke.go and call.go, and
 // its effects leave through outbox.go or lane.go. Package internal/work counts its work. timer.go explains how timers are stored and found, and block.go
-// how queues are stored. The layouts of packed bytes are written in the words of package state/packing.
+// how queues are stored. lane_rows.go has the rows of lanes and the inbox. The layouts of packed bytes are written in the
+// words of package state/packing.
 package core
 
 //go:generate go run anabranch.dev/internal/visitgen .

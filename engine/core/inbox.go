@@ -19,15 +19,7 @@ type inbox struct {
 	mover      *mover
 }
 
-var (
-	tabInbox   = newTable[inboxRow]("!lane-in", "head") // in the receiving shard; cell key: sending shard
-	stageInbox = stageID(tabInbox.Stage)
-)
-
-type inboxRow struct {
-	Incarnation uint64 `v:"incarnation"`
-	Last        uint64 `v:"last"`
-}
+var stageInbox = stageID(tabInboxApplied.Stage) // in the receiving shard
 
 // applyLane applies the messages that are next on their lane. It drops repeats, stops at a
 // gap, and acknowledges the last number applied.
@@ -40,8 +32,8 @@ func (in *inbox) applyLane(l *Lane) {
 	if int(to) >= in.cfg.totalShards() || !served {
 		return // the sender retries, with the shard's owner at that time
 	}
-	cell := in.openCell(to, stageInbox, shardKey(from))
-	before := rowOr(cell, tabInbox, "", inboxRow{}).Last
+	rows := in.editInbox(laneID{from, to})
+	before := rows.readApplied()
 	last := before
 	for i := range l.Messages {
 		n := l.First + uint64(i)
@@ -55,7 +47,7 @@ func (in *inbox) applyLane(l *Lane) {
 		in.applyMessage(from, to, &l.Messages[i])
 	}
 	if last != before {
-		cell.Set(tabInbox, "", &inboxRow{l.Incarnation, last}, 0)
+		rows.setApplied(last, l.Incarnation)
 	}
 	in.out.LaneAcks = append(in.out.LaneAcks, LaneAck{From: l.From, To: l.To, Through: last})
 }
@@ -89,8 +81,8 @@ func (in *inbox) applyMessage(from, to state.Shard, m *Message) {
 // restartNumbering expects number 1 next on every lane; see [LanesRestart].
 func (in *inbox) restartNumbering() {
 	for to := range in.placement.ownedShards {
-		for _, from := range listCellKeys(in.store, to, stageInbox) {
-			in.openCell(to, stageInbox, from).Delete(tabInbox, "")
+		for _, key := range listCellKeys(in.store, to, stageInbox) {
+			inboxRows{cell: in.openCell(to, stageInbox, key)}.deleteCounters()
 		}
 	}
 }

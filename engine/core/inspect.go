@@ -80,8 +80,8 @@ type inspector struct {
 	remindedAt    map[uint64]state.Time // by hashCell
 	shard         state.Shard
 	outbox        queueCheck
-	lane          queueCheck // the current lane
-	letters       int64      // dead letters found
+	lanes         map[string]*queueCheck // by the key of the receiving shard
+	letters       int64                  // dead letters found
 	lastLetterID  string
 	head          deadLetterHead
 	position      uint64 // of the last record
@@ -100,7 +100,7 @@ func (n *inspector) faultf(format string, args ...any) {
 
 func (n *inspector) inspectShard(shard state.Shard) error {
 	n.shard = shard
-	n.outbox, n.lane = queueCheck{name: "outbox"}, queueCheck{}
+	n.outbox, n.lanes = queueCheck{name: "outbox"}, map[string]*queueCheck{}
 	n.letters, n.lastLetterID, n.head, n.position = 0, "", deadLetterHead{}, 0
 	n.index, n.wanted = map[indexRow]bool{}, map[indexRow]string{}
 	n.timersCounted, n.timersFound = map[state.CellID]uint64{}, map[state.CellID]uint64{}
@@ -118,7 +118,9 @@ func (n *inspector) inspectShard(shard state.Shard) error {
 	n.enterCell(state.CellID{})
 	n.endBlockList()
 	n.endShardInBlocks()
-	n.checkHead(&n.lane)
+	for _, to := range slices.Sorted(maps.Keys(n.lanes)) {
+		n.checkHead(n.lanes[to])
+	}
 	n.checkHead(&n.outbox)
 	if n.head.Count != n.letters {
 		n.faultf("%d dead letters are counted, %d are there", n.head.Count, n.letters)
@@ -170,9 +172,10 @@ func (n *inspector) checkRow(id state.CellID, t *state.Table, row string, value 
 		if t.ID == tabOutboxHead.ID {
 			n.outbox.queueHead = *v
 		} else {
-			n.enterLane(id.Key)
-			n.lane.queueHead = *v
+			n.laneTo(id.Key).queueHead = *v
 		}
+	case *counterPage:
+		n.readLaneCounters(t, row, v)
 	case *laneRow:
 		n.checkLaneMessage(id.Key, row, v)
 	case *operators.DeadLetter:
@@ -216,22 +219,34 @@ func (n *inspector) checkRecord(row string, r *operators.Record) {
 	n.checkNumber(&n.outbox, number)
 }
 
-// enterLane finishes the previous lane if this is another. A lane's rows are contiguous.
-func (n *inspector) enterLane(to string) {
-	if name := "lane to " + to; name != n.lane.name {
-		n.checkHead(&n.lane)
-		n.lane = queueCheck{name: name}
+func (n *inspector) laneTo(to string) *queueCheck {
+	if n.lanes[to] == nil {
+		n.lanes[to] = &queueCheck{name: "lane to " + to}
 	}
+	return n.lanes[to]
+}
+
+func (n *inspector) readLaneCounters(t *state.Table, row string, page *counterPage) {
+	page.visitCounters(row, func(to state.Shard, number uint64) {
+		switch t.ID {
+		case tabLaneSent.ID:
+			n.laneTo(shardKey(to)).Next = number + 1
+		case tabLaneAcked.ID:
+			n.laneTo(shardKey(to)).Acked = number
+		}
+	})
 }
 
 func (n *inspector) checkLaneMessage(to, row string, v *laneRow) {
-	n.enterLane(to)
+	if to == "" && len(row) > 2 { // see [laneRows.messageKey]
+		to, row = shardKey(state.Shard(binary.BigEndian.Uint16([]byte(row)))), row[2:]
+	}
 	n.drained = false
 	number, ok := packing.ParseNumberKey(row)
 	if !ok || v.Index > n.reader.Index() {
 		n.faultf("lane to %s: %x is of entry %d, the state is at %d", to, row, v.Index, n.reader.Index())
 	}
-	n.checkNumber(&n.lane, number)
+	n.checkNumber(n.laneTo(to), number)
 }
 
 func (n *inspector) checkDeadLetter(row string, d *operators.DeadLetter) {

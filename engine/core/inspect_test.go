@@ -62,8 +62,11 @@ func findRow(t *testing.T, s *memstate.Store, groups int, table string, n int) r
 
 // A core's rows pass inspection; a missing or misplaced row is reported.
 func TestInspect(t *testing.T) {
-	busy := func(groups int) *rig {
+	busy := func(groups int, level uint64) *rig {
 		r := newRig(t, groups)
+		for g := range groups {
+			r.settle(g, r.apply(g, core.Item{Control: &core.Control{Kind: core.ControlRaise, Level: level}}))
+		}
 		for _, key := range []string{"a", "b", "c", "d"} {
 			r.tell(told{Key: key, N: 1}, told{Key: key, N: 1}, told{Key: key, N: 1}, told{Key: key, Do: "reject"},
 				told{Key: key, Do: "wake", Deep: 5}, told{Key: key, Do: "settle", Deep: int64(state.Hour)}, told{Key: key, Do: "latest"})
@@ -72,8 +75,8 @@ func TestInspect(t *testing.T) {
 			told{Key: "c", N: 1, Do: "ask"}, told{Key: "d", N: 1, Do: "ask"})}) // and no lane is carried
 		return r
 	}
-	one, two := busy(1), busy(2)
-	for _, r := range []*rig{one, two} {
+	one, two, packed := busy(1, core.FirstLevel), busy(2, core.FirstLevel), busy(2, core.Level)
+	for _, r := range []*rig{one, two, packed} {
 		for g, s := range r.stores {
 			if faults := listFaults(t, s, g, len(r.stores)); len(faults) > 0 {
 				t.Errorf("group %d of %d: %q; want no faults", g, len(r.stores), faults)
@@ -93,6 +96,9 @@ func TestInspect(t *testing.T) {
 		{one, "!outbox/head", 0, false, "and no head"},
 		{two, "!lane/lane", 0, false, "should be there"},
 		{two, "!lane/head", 0, false, "and no head"},
+		{packed, "!lane/lane", 0, false, "should be there"},
+		{packed, "!lane/sent", 0, false, "lane to"},
+		{packed, "!lane/acked", 0, false, "should be there"},
 		{one, "!timer/due", 0, false, "is not in the index of timers"},
 		{one, "!cell/timer", 0, false, "counts 1 timers with rows of their own, 0 are there"},
 		{one, "!cell/register", 0, false, "and no register"},
@@ -106,7 +112,7 @@ func TestInspect(t *testing.T) {
 	}
 	for _, tt := range tests {
 		group := 0
-		if tt.rig == two {
+		if tt.rig != one {
 			group = home
 		}
 		s := tt.rig.stores[group].Clone()

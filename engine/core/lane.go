@@ -7,14 +7,13 @@ import (
 	"slices"
 
 	"anabranch.dev/state"
-	"anabranch.dev/state/packing"
 )
 
 // lanes is the part that keeps messages to other shards until they are acknowledged. A lane
 // is the ordered queue from one shard to another; [inbox] is its receiving end.
 //
 // Invariants: a lane's messages are numbered from 1 without gaps, and exactly the
-// unacknowledged ones are stored, as rows of the sending shard.
+// unacknowledged ones are stored, as rows of the sending shard; see lane_rows.go.
 type lanes struct {
 	*txn
 	placement *placement
@@ -25,11 +24,9 @@ type lanes struct {
 
 type laneID struct{ from, to state.Shard }
 
-// The cell key is the receiving shard.
 var (
-	tabLane     = newTable[laneRow]("!lane", "lane", allowLargeRows) // row key: number
-	tabLaneHead = newTable[queueHead]("!lane", "head")
-	stageLane   = stageID(tabLane.Stage)
+	tabLane   = newTable[laneRow]("!lane", "lane", allowLargeRows) // row key: see [laneRows.messageKey]
+	stageLane = stageID(tabLane.Stage)
 )
 
 type laneRow struct {
@@ -40,12 +37,7 @@ type laneRow struct {
 func loadLanes(t *txn, p *placement) *lanes {
 	l := &lanes{t, p, map[laneID]uint64{}, make([]uint64, t.cfg.totalShards())}
 	for from := range p.ownedShards {
-		t.store.Cells(from, stageLane, func(key string, cell state.Cell) bool {
-			if to, ok := parseShardKey(key); ok {
-				l.setUnacked(laneID{from, to}, readQueueHead(cell, tabLaneHead).countUnacked())
-			}
-			return true
-		})
+		t.visitLanes(from, func(r laneRows) { l.setUnacked(laneID{from, r.to}, r.readHead().countUnacked()) })
 	}
 	return l
 }
@@ -57,24 +49,23 @@ func (l *lanes) unloadShard(s state.Shard) {
 	l.unackedFrom[s] = 0
 }
 
-func (l *lanes) openLane(id laneID) (state.Cell, queueHead) {
-	cell := l.openCell(id.from, stageLane, shardKey(id.to))
-	return cell, readQueueHead(cell, tabLaneHead)
-}
-
 // laneToGroup returns the lane from this group's own shard to another group's.
 func (l *lanes) laneToGroup(group int) laneID {
 	return laneID{l.groupShard, GroupShard(l.cfg.Shards, group)}
 }
 
+func (l *lanes) openToSend(id laneID) laneRows {
+	if l.unackedFrom[id.from] == 0 {
+		return l.packLane(id)
+	}
+	return l.openLane(id)
+}
+
 // sendMessage appends a copy of m to a lane.
 func (l *lanes) sendMessage(id laneID, m *Message) {
-	cell, head := l.openLane(id)
 	row := &laneRow{Index: l.index, Message: *m}
-	cell.Set(tabLane, packing.NumberKey(head.Next), row, 0)
-	l.out.Lanes = append(l.out.Lanes, LaneOut{From: id.from, To: id.to, Number: head.Next, Message: &row.Message})
-	head.Next++
-	cell.Set(tabLaneHead, "", &head, 0)
+	number := l.openToSend(id).appendMessage(row)
+	l.out.Lanes = append(l.out.Lanes, LaneOut{From: id.from, To: id.to, Number: number, Message: &row.Message})
 	l.setUnacked(id, l.unacked[id]+1)
 }
 
@@ -85,7 +76,8 @@ func (l *lanes) applyAck(a *LaneAck, onAck func(group int, index uint64)) {
 	if !l.placement.ownsShard(id.from) {
 		return // the shard left after everything was acknowledged
 	}
-	cell, head := l.openLane(id)
+	rows := l.openLane(id)
+	head := rows.readHead()
 	if a.Through >= head.Next {
 		l.haltUnlessSkipped("ack_beyond_lane")
 		return
@@ -94,16 +86,14 @@ func (l *lanes) applyAck(a *LaneAck, onAck func(group int, index uint64)) {
 		return
 	}
 	for n := head.Acked + 1; n <= a.Through; n++ {
-		key := packing.NumberKey(n)
-		if row, ok := cell.Get(tabLane, key).(*laneRow); ok {
+		row := rows.findMessage(n)
+		if row != nil {
 			onAck(l.placement.groupOf(id.to), row.Index)
-			cell.Delete(tabLane, key)
+			rows.deleteMessage(n)
 		}
 	}
-	head = readQueueHead(cell, tabLaneHead) // onAck may have sent on this lane
-	head.Acked = a.Through
-	cell.Set(tabLaneHead, "", &head, 0)
-	l.setUnacked(id, head.countUnacked())
+	rows.setAcked(a.Through)
+	l.setUnacked(id, l.unacked[id]-(a.Through-head.Acked)) // onAck may have sent on this lane
 }
 
 func (l *lanes) setUnacked(id laneID, n uint64) {
@@ -119,8 +109,7 @@ func (l *lanes) isEmpty(id laneID) bool { return len(l.unacked) == 0 || l.unacke
 
 // countUnacked counts a lane's unacknowledged messages from entries up to index.
 func (l *lanes) countUnacked(id laneID, index uint64) (count uint64) {
-	cell, head := l.openLane(id)
-	for _, row := range unackedRows[laneRow](cell, tabLane, head) {
+	for _, row := range l.openLane(id).unackedMessages {
 		if row.Index > index {
 			break
 		}
@@ -153,8 +142,7 @@ func (l *lanes) lanesInto(group int) iter.Seq2[laneID, uint64] {
 func (l *lanes) visitUnacked(fn func(LaneOut) bool) {
 	byEnds := func(a, b laneID) int { return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(a.to, b.to)) }
 	for _, id := range slices.SortedFunc(maps.Keys(l.unacked), byEnds) {
-		cell, head := l.openLane(id)
-		for n, row := range unackedRows[laneRow](cell, tabLane, head) {
+		for n, row := range l.openLane(id).unackedMessages {
 			if !fn(LaneOut{From: id.from, To: id.to, Number: n, Message: &row.Message}) {
 				return
 			}
@@ -165,17 +153,22 @@ func (l *lanes) visitUnacked(fn func(LaneOut) bool) {
 // restartNumbering renumbers the messages of each lane from 1; see [LanesRestart].
 func (l *lanes) restartNumbering() {
 	for from := range l.placement.ownedShards {
-		for _, to := range listCellKeys(l.store, from, stageLane) {
-			cell, next := l.openCell(from, stageLane, to), uint64(1)
-			for n, row := range unackedRows[laneRow](cell, tabLane, readQueueHead(cell, tabLaneHead)) {
-				cell.Delete(tabLane, packing.NumberKey(n))
-				cell.Set(tabLane, packing.NumberKey(next), row, 0) // next <= n: no unread row is overwritten
-				next++
+		var ids []laneID
+		l.visitLanes(from, func(r laneRows) { ids = append(ids, laneID{from, r.to}) })
+		kept := make([][]*laneRow, len(ids))
+		for i, id := range ids {
+			rows := l.openLane(id)
+			for n, row := range rows.unackedMessages {
+				kept[i] = append(kept[i], row)
+				rows.deleteMessage(n)
 			}
-			if next == 1 {
-				cell.Delete(tabLaneHead, "")
-			} else {
-				cell.Set(tabLaneHead, "", &queueHead{Next: next}, 0)
+		}
+		for _, key := range listCellKeys(l.store, from, stageLane) {
+			laneRows{cell: l.openCell(from, stageLane, key)}.deleteCounters()
+		}
+		for i, id := range ids {
+			for _, row := range kept[i] {
+				l.packLane(id).appendMessage(row)
 			}
 		}
 	}

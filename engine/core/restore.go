@@ -21,8 +21,8 @@ func (c *Core) Causes() Causes { return Causes{c.txn, c.placement} }
 
 // LaneRange returns the last acknowledged and the last sent number of a lane from a shard of this group.
 func (c Causes) LaneRange(from, to state.Shard) (acked, sent uint64) {
-	c.txn.store.Look(state.CellID{Shard: from, Stage: stageLane, Key: shardKey(to)}, func(cell state.Cell) {
-		head := readQueueHead(cell, tabLaneHead)
+	c.lookAtEnd(from, to, stageLane, tabLaneSent, func(cell state.Cell, packed bool) {
+		head := laneRows{cell, to, packed}.readHead()
 		acked, sent = head.Acked, head.Next-1
 	})
 	return acked, sent
@@ -30,10 +30,20 @@ func (c Causes) LaneRange(from, to state.Shard) (acked, sent uint64) {
 
 // LaneApplied returns the last applied number of a lane to a shard of this group.
 func (c Causes) LaneApplied(from, to state.Shard) (applied uint64) {
-	c.txn.store.Look(state.CellID{Shard: to, Stage: stageInbox, Key: shardKey(from)}, func(cell state.Cell) {
-		applied = rowOr(cell, tabInbox, "", inboxRow{}).Last
+	c.lookAtEnd(to, from, stageInbox, tabInboxApplied, func(cell state.Cell, packed bool) {
+		applied = inboxRows{cell, from, packed}.readApplied()
 	})
 	return applied
+}
+
+// lookAtEnd calls fn with the cell that has a shard's end of its lane to or from another.
+func (c Causes) lookAtEnd(own, other state.Shard, stage state.StageID, pages *state.Table, fn func(cell state.Cell, packed bool)) {
+	id, packed := state.CellID{Shard: own, Stage: stage}, false
+	c.txn.store.Look(id, func(cell state.Cell) { packed = cell.Count(pages) > 0 })
+	if !packed {
+		id.Key = shardKey(other)
+	}
+	c.txn.store.Look(id, func(cell state.Cell) { fn(cell, packed) })
 }
 
 // PlacementOf says which group owns a shard, as far as this group knows.

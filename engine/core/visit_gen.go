@@ -526,19 +526,6 @@ func (x *ImportEnd) Visit(v state.Visitor) {
 	}
 }
 
-func (x *inboxRow) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Uint(x.Incarnation).Uint(x.Last))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).Uint(&x.Incarnation).Uint(&x.Last)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(18)
-	} else {
-		v.Uint("incarnation", &x.Incarnation)
-		v.Uint("last", &x.Last)
-	}
-}
-
 func (x *positionRow) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Struct(e, &x.Partition).Int(x.Next).Int(x.Events).Int(int64(x.High)).Bool(x.Idle).String(x.Gap))
@@ -608,6 +595,19 @@ func (x *conflateRow) Visit(v state.Visitor) {
 		v.Uint("stage", &x.Stage)
 		v.String("key", &x.Key)
 		state.VisitStruct(v, "record", &x.Record)
+	}
+}
+
+func (x *inboxRow) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Incarnation).Uint(x.Last))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Incarnation).Uint(&x.Last)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Uint("incarnation", &x.Incarnation)
+		v.Uint("last", &x.Last)
 	}
 }
 

@@ -291,6 +291,7 @@ const (
 	EarnedValue     = 8 // engagement alone earns no top tier, and crawlers and refunded purchases add no value
 	ExitEvidence    = 8 // an exit read is judged by its signal, the tag's history and the location's POS delay
 	LineRows        = 8 // a record with some of an order's lines leaves the other lines in place
+	PackedLanes     = 8 // the counters of the lanes between shards share rows, which makes messages between groups cheaper
 	PlainTexts      = 8 // some stored texts, such as the details of dead letters, have clearer wording
 	PurchaseSteps   = 8 // customers with many recent purchases are merged, split and erased in short steps
 	ResponseModels  = 8 // each action rule learns who responds, and offers explore with a recorded probability
