@@ -77,6 +77,8 @@ type Lane struct {
 	// Level is the feature level of the sending group, from feature.LaneLevels on. A receiver at a
 	// lower one would store the messages without their newer fields.
 	Level uint64 `v:"level" since:"feature.LaneLevels"`
+
+	Bytes int // about, if the sending leader has measured the messages; not stored or sent
 }
 
 // Message kinds. The last three give some fields of [Message] another meaning.

@@ -168,7 +168,7 @@ func (l *Lanes) cutBatch(n *lane, now state.Time) *core.Lane {
 				batch.Level = l.level
 			}
 		}
-		batch.Messages, m.sentAt = append(batch.Messages, *m.message), now
+		batch.Messages, batch.Bytes, m.sentAt = append(batch.Messages, *m.message), bytes, now
 		if m.dated != nil && m.dated.sentAt == 0 {
 			m.dated.sentAt = now
 		}

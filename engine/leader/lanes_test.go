@@ -107,3 +107,22 @@ func TestOnlyLostMessagesAreRepeated(t *testing.T) {
 	expectLanes(t, l, sec(0.9), "10-10")
 	expectLanes(t, l, sec(1.36), "30-30")
 }
+
+// The transport bounds its calls by these sizes.
+func TestBatchesCarryTheirSize(t *testing.T) {
+	l := newTestLeadership(func(cfg *Config, s *Start) {
+		cfg.Limits.EntryBytes = 2500
+		for n := range uint64(3) {
+			s.Lanes = append(s.Lanes, core.LaneOut{From: 1, To: 9, Number: n + 1, Message: &core.Message{Key: fmt.Sprintf("%1000d", n)}})
+		}
+	})
+	batches := l.Lanes.NextBatches(sec(0))
+	if len(batches) != 2 {
+		t.Fatalf("%d batches; want 2", len(batches))
+	}
+	for _, b := range batches {
+		if size := codec.New().Size(core.Level, b); b.Bytes < size || b.Bytes > size+size/4 {
+			t.Errorf("a batch of %d bytes says that it has %d", size, b.Bytes)
+		}
+	}
+}

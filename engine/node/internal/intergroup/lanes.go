@@ -46,7 +46,12 @@ const (
 	maxLaneBatchBytes = 4 << 20         // in one call
 	maxLaneQueueBytes = 16 << 20        // queued for one node
 	laneTimeout       = 2 * time.Second // for one call, which holds up the queue
+	laneAckBytes      = 16              // about
 )
+
+// ackDelay is how long an acknowledgement waits for a message to the same node. Mostly that is the reply, which a call
+// for the acknowledgement alone would hold up. Groups that replay advance in lockstep, and so don't wait.
+const ackDelay = 2 * time.Millisecond
 
 // Run keeps one sender running for each other member until ctx ends.
 func (l *Lanes) Run(ctx context.Context) {
@@ -63,7 +68,7 @@ func (l *Lanes) Run(ctx context.Context) {
 			}
 			c := senders[m.ID]
 			if c == nil {
-				c = &peerSender{wake: make(chan struct{}, 1)}
+				c = l.newSender()
 				var own context.Context
 				own, c.stop = context.WithCancel(ctx)
 				wg.Go(func() { l.runSender(own, m.ID, c) })
@@ -87,14 +92,22 @@ func (l *Lanes) Run(ctx context.Context) {
 	}
 }
 
-// SendMessages sends m to the leader of the group that has its target shard.
+func (l *Lanes) newSender() *peerSender {
+	c := &peerSender{wake: make(chan struct{}, 1)}
+	if l.cfg.Clock != config.ClockReplay {
+		c.ackDelay = ackDelay
+	}
+	return c
+}
+
+// SendMessages sends m to the leader of the group that has its target shard. m.Bytes must be set.
 func (l *Lanes) SendMessages(m *core.Lane) {
 	id := l.placements.GroupOf(state.Shard(m.To))
 	if g := l.replicas.Group(id); g != nil && g.Leading() {
 		g.HandleLane(m)
 		return
 	}
-	l.enqueueForLeader(id, laneItem{lane: m, bytes: l.cfg.Codec.Size(core.Level, m)})
+	l.enqueueForLeader(id, laneItem{lane: m, bytes: m.Bytes})
 }
 
 // SendAck sends a to the leader of the group that sent the messages.
@@ -104,7 +117,7 @@ func (l *Lanes) SendAck(a core.LaneAck) {
 		g.HandleLaneAck(a)
 		return
 	}
-	l.enqueueForLeader(id, laneItem{ack: a, bytes: l.cfg.Codec.Size(core.Level, &a)})
+	l.enqueueForLeader(id, laneItem{ack: a, bytes: laneAckBytes})
 }
 
 // enqueueForLeader queues an item for the node that leads a group, or drops it if none does.
@@ -174,12 +187,14 @@ func (l *Lanes) localGroupOf(s state.Shard) *group.Group {
 
 // peerSender is the queue for one node.
 type peerSender struct {
-	wake chan struct{}
-	stop context.CancelFunc // called when the node leaves the cluster
+	wake     chan struct{}
+	ackDelay time.Duration
+	stop     context.CancelFunc // called when the node leaves the cluster
 
-	mu    sync.Mutex // guards what follows
-	items []laneItem
-	bytes int
+	mu      sync.Mutex // guards what follows
+	items   []laneItem
+	bytes   int
+	delayed *time.Timer // wakes the sender for acknowledgements; nil until it is first needed
 }
 
 type laneItem struct {
@@ -191,12 +206,23 @@ type laneItem struct {
 // enqueueItem queues an item, or drops it if the queue is full.
 func (c *peerSender) enqueueItem(it laneItem) {
 	c.mu.Lock()
+	defer c.mu.Unlock()
 	if c.bytes > 0 && c.bytes+it.bytes > maxLaneQueueBytes {
-		c.mu.Unlock()
 		return
 	}
 	c.items, c.bytes = append(c.items, it), c.bytes+it.bytes
-	c.mu.Unlock()
+	switch {
+	case it.lane != nil || c.ackDelay == 0:
+		c.wakeSender()
+	case len(c.items) > 1: // it goes with those before it
+	case c.delayed == nil:
+		c.delayed = time.AfterFunc(c.ackDelay, c.wakeSender)
+	default:
+		c.delayed.Reset(c.ackDelay)
+	}
+}
+
+func (c *peerSender) wakeSender() {
 	select {
 	case c.wake <- struct{}{}:
 	default:
@@ -209,6 +235,9 @@ func (c *peerSender) takeBatch() *lanesRequest {
 	defer c.mu.Unlock()
 	if len(c.items) == 0 {
 		return nil
+	}
+	if c.delayed != nil {
+		c.delayed.Stop() // the sender comes back for what this call leaves
 	}
 	q := &lanesRequest{}
 	bytes, n := 0, 0
