@@ -73,6 +73,8 @@ type Config struct {
 	CopyRate          int64
 	HealAfter         time.Duration
 
+	DedicatesOrderGroup bool // as in node.Config
+
 	Durability string
 	Clock      string
 	HotMemory  int64 // default 64 MiB
@@ -180,7 +182,8 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 		Peer: cfg.Peer, Listener: cfg.Listener, Advertise: cfg.Advertise, Join: cfg.Join, PeerTLS: cfg.PeerTLS, HTTP: cfg.HTTP,
 		Shards: cfg.Shards, Groups: cfg.Groups, Lateness: cfg.Lateness, MaxRequests: cfg.MaxRequests,
 		ReplicationFactor: cfg.ReplicationFactor, Zone: cfg.Zone, CopyRate: cfg.CopyRate, HealAfter: cfg.HealAfter,
-		Durability: cfg.Durability, Clock: cfg.Clock, Delivery: cfg.Delivery, OnGap: cfg.OnGap, HotMemory: cfg.HotMemory, SnapshotBytes: cfg.SnapshotBytes,
+		DedicatesOrderGroup: cfg.DedicatesOrderGroup,
+		Durability:          cfg.Durability, Clock: cfg.Clock, Delivery: cfg.Delivery, OnGap: cfg.OnGap, HotMemory: cfg.HotMemory, SnapshotBytes: cfg.SnapshotBytes,
 		IndexMemory: cfg.IndexMemory, Fingerprint: pseudonyms.Fingerprint(), PhoneRegion: cfg.PhoneRegion, Plan: cfg.Plan, Topics: cfg.Topics, Starts: cfg.Starts, Codec: codec.New(), Fields: wire.ShownFields,
 		OpenStore: func(o node.StoreOptions) (group.Store, error) {
 			s, err := pebblestate.Open(cfg.storeOptions(o))

@@ -47,6 +47,7 @@ func (n Node) AdvertisedPeer() string { return cmp.Or(n.Advertise, n.Peer) }
 type Cluster struct {
 	Name              string
 	Shards, Groups    int
+	OrderGroup        string
 	ReplicationFactor string // a number, or "all"
 	HealAfter         time.Duration
 	Durability        string

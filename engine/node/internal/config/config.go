@@ -57,6 +57,9 @@ type Config struct {
 
 	Shards int // slots of the key space, fixed when the cluster is made. Default 256
 	Groups int // Raft groups. Default 1
+	// DedicatesOrderGroup leaves the first group to the stages that decide together, in a cluster of several groups
+	// that this node founds.
+	DedicatesOrderGroup bool
 	// ReplicationFactor is on how many nodes each group lives. Default 0: on all. A running
 	// cluster changes over once all its members have the same value.
 	ReplicationFactor int

@@ -29,11 +29,22 @@ func (id *Identity) Sharding() state.Sharding { return ShardingOf(id.ClusterID, 
 
 // FoundClusterID returns the id of a cluster that is formed at level. Only one without data reserves shards.
 func FoundClusterID(c *config.Config, id *Identity, level uint64) string {
-	made, reserved := newClusterID(id.ClusterID, level), state.ReserveShards(c.Shards, c.Groups).Reserved
+	made, reserved := newClusterID(id.ClusterID, level), countReserved(c)
 	if id.Snapshot != "" || level < feature.ReservedShards || !c.Plan.HasTogether() || reserved == 0 {
 		return made
 	}
 	return strings.Replace(made, "-", reservedMark+strconv.Itoa(reserved)+"-", 1)
+}
+
+// countReserved returns how many shards a new cluster reserves. A dedicated first group needs nothing else to be
+// stored: it gets only one other shard if the reserved ones fill its share; see [state.Sharding.FirstGroup].
+func countReserved(c *config.Config) int {
+	reserved := state.ReserveShards(c.Shards, c.Groups).Reserved
+	if !c.DedicatesOrderGroup || c.Groups == 1 {
+		return reserved
+	}
+	share := (c.Shards + c.Groups - 1) / c.Groups
+	return max(reserved, min(share, c.Shards-c.Groups))
 }
 
 // CheckSharding refuses a cluster whose reserved shards this node could not use as the others do.
