@@ -13,6 +13,10 @@ import (
 // the lanes: a leader that lacks them finds the progress in Kafka, and its repeated messages are dropped. An entry for
 // each would double the log and its syncs, so they go along with the next entry that is proposed anyway.
 
+// laneAckWithin is how long a lane's acknowledgement waits for another entry. A watermark may wait for one at each of
+// its steps between groups.
+const laneAckWithin = 20 * state.Millisecond
+
 // hasAcks reports whether acknowledgements are queued that may enter the log.
 func (p *Proposer) hasAcks(now state.Time) bool {
 	return len(p.acks) > 0 || len(p.laneAcks) > 0 && !p.isHolding(now)
@@ -23,9 +27,11 @@ func (p *Proposer) acksDue(now state.Time) bool {
 	if !p.hasAcks(now) {
 		return false
 	}
-	if p.ackBy == 0 || p.ackBy > now+p.limits.AckWithin { // or the clock was set back
-		p.ackBy = now + p.limits.AckWithin
+	within := p.limits.AckWithin
+	if len(p.laneAcks) > 0 && !p.isHolding(now) {
+		within = min(within, laneAckWithin)
 	}
+	p.ackBy = earlierDeadline(p.ackBy, now+within)
 	return now >= p.ackBy || p.awaitsAcks(now)
 }
 

@@ -28,7 +28,7 @@ func TestLaneAcksWaitForAnEntry(t *testing.T) {
 
 	l = newAckedLeadership(nil)
 	expect(t, "entry at once", l.Proposer.NextEntry(sec(1)), "nothing")
-	due := sec(1) + 100*state.Millisecond
+	due := sec(1) + 20*state.Millisecond
 	if at := l.WakeAt(sec(1)); at != due {
 		t.Errorf("WakeAt = %v; want %v", at, due)
 	}

@@ -52,7 +52,7 @@ type Limits struct {
 	LaneMessages   int        // unacknowledged, with the events in flight; above it reading stops: 2,000
 	BatchRecords   int        // records per transaction: 2,000, under the replay clock 16,000
 	BatchBytes     int        // the same in stored bytes: 512 KiB at first, and up to 4 MiB
-	AckWithin      state.Time // how long an acknowledgement waits for another entry: 100 ms
+	AckWithin      state.Time // how long Kafka's acknowledgement waits for another entry: 100 ms
 	IdleAfter      state.Time // time at its end after which a partition is idle: 5 s
 	HeartbeatEvery state.Time // 1 s
 	RetryAfter     state.Time // pause before delivery opens the sink again: 100 ms, doubled up to RetryMax
