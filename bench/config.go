@@ -23,7 +23,7 @@ type Config struct {
 	Partitions int32         // of each topic; default 4
 	Workload   Workload      // default 1,000 items at 8 places
 	SharedWith string        // what else ran on the machine
-	HotMemory  int64         // bytes of rows that a node keeps in memory; default 128 MiB, and room for State and Profiles
+	HotMemory  int64         // bytes of rows that a node keeps in memory; default 128 MiB, and more for [Decide]
 	State      int64         // bytes of rows that earlier orders have left in each node's memory when [Decide] begins
 	Profiles   int           // customers with a history, who are loaded before [Decide] begins
 	Measure    string        // of a report that runs again and again while [Decide] measures
@@ -45,12 +45,20 @@ func (c *Config) setDefaults() {
 	c.Warmup = cmp.Or(c.Warmup, 2*time.Second)
 	c.Partitions = cmp.Or(c.Partitions, assembly.Partitions)
 	c.Workload = cmp.Or(c.Workload, Workload{SKUs: 1000, Locations: 8, Units: 900_000})
-	c.HotMemory = cmp.Or(c.HotMemory, hotMemory+c.State+c.State/4+int64(c.Profiles)*profileBytes)
+	c.HotMemory = cmp.Or(c.HotMemory, hotMemory)
 	c.SharedWith = cmp.Or(c.SharedWith, "load generator in the same process")
 	c.idleTimeout = cmp.Or(c.idleTimeout, 20*time.Second)
 	if c.tamper == nil {
 		c.tamper = func(int) int { return 1 }
 	}
+}
+
+// setDecideDefaults gives rows as much memory as "anabranch serve" does, or more if State and Profiles
+// need it. With less, an overloaded run would measure reads from disk that a real node does not make.
+func (c *Config) setDecideDefaults() {
+	loaded := c.State + c.State/4 + int64(c.Profiles)*profileBytes
+	c.HotMemory = cmp.Or(c.HotMemory, max(serveHotMemory, hotMemory+loaded))
+	c.setDefaults()
 }
 
 // faultList collects what is wrong with a configuration.
@@ -93,6 +101,9 @@ const (
 	hotMemory    = 128 << 20
 	profileBytes = 16 << 10 // of all rows that are written for one of the Profiles
 )
+
+// serveHotMemory is the default of limits.hot_memory.
+const serveHotMemory = 2 << 30
 
 // withReport prepares the data directory and a report with the disk's speed, and calls fn.
 func (c *Config) withReport(what string, fn func(dir string, report *Report) error) (report *Report, err error) {

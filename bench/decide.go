@@ -20,7 +20,7 @@ func Decide(ctx context.Context, cfg Config, progress io.Writer) (*Report, error
 // HotSKU is [Decide] with all orders for one SKU and stock for half of them. The rest
 // must be refused or backordered, and no unit promised twice.
 func HotSKU(ctx context.Context, cfg Config, progress io.Writer) (*Report, error) {
-	cfg.setDefaults()
+	cfg.setDecideDefaults()
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
@@ -39,7 +39,7 @@ type decideRun struct {
 }
 
 func runDecide(ctx context.Context, what string, cfg Config, progress io.Writer) (*Report, error) {
-	cfg.setDefaults()
+	cfg.setDecideDefaults()
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}

@@ -88,3 +88,18 @@ func TestHotSKUSellsOut(t *testing.T) {
 		t.Errorf("outcomes = %+v, checks %+v; want 300 allocated and 200 not", *o, r.Checks)
 	}
 }
+
+func TestDecideGivesRowsTheMemoryOfServe(t *testing.T) {
+	for _, c := range []struct {
+		cfg  Config
+		want int64
+	}{
+		{Config{}, 2 << 30},
+		{Config{State: 4 << 30}, 5<<30 + 128<<20},
+		{Config{HotMemory: 1 << 20}, 1 << 20},
+	} {
+		if c.cfg.setDecideDefaults(); c.cfg.HotMemory != c.want {
+			t.Errorf("state of %d bytes: hot memory = %d; want %d", c.cfg.State, c.cfg.HotMemory, c.want)
+		}
+	}
+}

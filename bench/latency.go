@@ -24,6 +24,7 @@ type latencyMeter struct {
 	stalls  Stalls
 	longest time.Duration
 
+	backlog    int64 // orders of the warm-up that were decided after it had ended
 	atDelivery int64 // events timed by timeMissed
 
 	phase atomic.Pointer[hdrhistogram.Histogram] // if it is set, it gets each latency too
@@ -67,6 +68,8 @@ func (o *latencyMeter) recordDecision(n int, now time.Time) {
 		}
 		// A stall cannot start before the order is due.
 		o.recordStall(now.Sub(laterOf(o.last, due)))
+	} else if now.After(s.dueAt(o.warmups)) {
+		o.backlog++
 	}
 	o.last = now
 	o.count.Add(1)
@@ -109,7 +112,8 @@ func (o *latencyMeter) fillReport(r *Report) {
 	r.Latency = new(latencyOf(o.latency))
 	r.Events, r.TimedAtDelivery = o.latency.TotalCount(), o.atDelivery
 	if took := o.last.Sub(o.first); took > 0 {
-		r.AchievedPerSecond = round3(float64(r.Events) / took.Seconds())
+		// Under overload, part of the measured time goes to the warm-up's orders.
+		r.AchievedPerSecond = round3(float64(r.Events+o.backlog) / took.Seconds())
 	}
 	o.stalls.Longest = toMicros(o.longest)
 	r.Stalls = &o.stalls

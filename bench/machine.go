@@ -1,9 +1,9 @@
 package bench
 
 import (
+	"cmp"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
@@ -26,8 +26,11 @@ func ThisMachine() Machine {
 	return Machine{CPU: cpuModel(), Cores: runtime.NumCPU(), Kernel: kernelRelease()}
 }
 
-// Commit is the revision the binary was built from, or that of the checkout it
-// runs in.
+// releaseCommit is set by .ci/release, whose builds have no stamp from Go.
+var releaseCommit string
+
+// Commit is the revision that the binary was built from, or "unknown" if none is recorded.
+// The working directory is no evidence: a baseline's binary usually runs in a newer checkout.
 func Commit() string {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, s := range info.Settings {
@@ -36,11 +39,7 @@ func Commit() string {
 			}
 		}
 	}
-	out, err := exec.Command("git", "rev-parse", "HEAD").Output()
-	if err != nil {
-		return "unknown"
-	}
-	return strings.TrimSpace(string(out))
+	return cmp.Or(releaseCommit, "unknown")
 }
 
 func cpuModel() string {
