@@ -38,6 +38,8 @@ type eventLoad struct {
 
 	// If set, it replaces newEvents, and does its own warm-up.
 	newRounds func(*machine) loadRounds
+
+	path *pathLoad // if set, only name, topic and warmup count besides
 }
 
 // loadRounds is a load that also needs events or entries which do not count as its events. It runs in whole rounds,
@@ -51,7 +53,7 @@ type loadRounds interface {
 type eventMaker func(n int) (eventType string, payload state.Visitable)
 
 var eventLoads = slices.Concat(orderLoads, listBidLoads(), listChainLoads(), listDeadlineLoads(), listTradeLoads(),
-	streamLoads, tagLoads, offerLoads)
+	streamLoads, tagLoads, offerLoads, pathLoads)
 
 var orderLoads = []eventLoad{
 	orderLoad{skus: 2000, places: 8, lines: 1}.buildLoad("plain"),
@@ -81,7 +83,7 @@ func BenchmarkCore(b *testing.B) {
 			if b.N == 1 { // a trial
 				load.warmup = 0
 			}
-			run := newMachine(b, core.ClockWall).beginLoad(load, b.N)
+			run := startLoad(b, load, b.N)
 			run.measureWork(b, run.prepareNext(b.N))
 			run.checkApplied()
 		})
@@ -94,8 +96,20 @@ type loadRun struct {
 	load      eventLoad
 	makeEvent eventMaker
 	rounds    loadRounds // or nil
+	path      *pathRun   // or nil
 	made      int
 	before    int64 // events of the topic that prepared the shop
+}
+
+// startLoad begins a load on a new machine.
+func startLoad(t testing.TB, load eventLoad, events int) *loadRun {
+	if load.path == nil {
+		return newMachine(t, core.ClockWall).beginLoad(load, events)
+	}
+	path := beginPath(t, load, load.warmup+events)
+	r := &loadRun{machine: path.machine, load: load, path: path}
+	r.prepareNext(load.warmup)()
+	return r
 }
 
 // beginLoad prepares the shop and warms it up, for so many events more.
@@ -115,6 +129,10 @@ func (m *machine) beginLoad(load eventLoad, events int) *loadRun {
 
 // prepareNext returns the work of the next events.
 func (r *loadRun) prepareNext(events int) func() {
+	if r.path != nil {
+		r.made += events
+		return r.path.prepareOrders(events)
+	}
 	if r.rounds != nil {
 		return r.prepareEntries(r.encodeRounds(events))
 	}
@@ -167,6 +185,12 @@ func (r *loadRun) encodeRounds(events int) (entries [][]byte) {
 // checkApplied fails unless each event was applied, and each order allocated.
 func (r *loadRun) checkApplied() {
 	if r.load.ask != nil { // which has checked its answers
+		return
+	}
+	if r.path != nil {
+		if r.decided != r.made || len(r.dead) > 0 {
+			r.t.Fatalf("%d decisions after %d orders, dead letters %v", r.decided, r.made, r.dead)
+		}
 		return
 	}
 	if r.rounds != nil {

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/engine/core"
+	"anabranch.dev/engine/index"
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
@@ -28,8 +29,9 @@ type machine struct {
 	core    *core.Core
 	config  core.Config
 	store   *pebblestate.Store
-	open    func() // the store and its core
-	stop    func() // ends the store's writer, which first makes all rows durable
+	open    func()            // the store and its core
+	stop    func()            // ends the store's writer, which first makes all rows durable
+	follow  func(index.Store) // gets the store before it runs; may be nil
 	decoder connectors.Decoder
 	codec   state.Codec
 	index   uint64
@@ -70,6 +72,13 @@ func newMachineOf(t testing.TB, plan *topology.Plan, clock core.Clock, meter *me
 
 func newMachineAt(t testing.TB, level uint64, reserved int, plan *topology.Plan, clock core.Clock, meter *meteredStore) *machine {
 	t.Helper()
+	m := newUnopenedMachine(t, reserved, plan, clock, meter)
+	m.foundCluster(level)
+	return m
+}
+
+func newUnopenedMachine(t testing.TB, reserved int, plan *topology.Plan, clock core.Clock, meter *meteredStore) *machine {
+	t.Helper()
 	key, err := wire.CreateKey(t.TempDir() + "/key")
 	if err != nil {
 		t.Fatal(err)
@@ -94,16 +103,22 @@ func newMachineAt(t testing.TB, level uint64, reserved int, plan *topology.Plan,
 			t.Fatal(err)
 		}
 	}
-	m.open()
-	t.Cleanup(m.closeStore)
-	m.apply([]core.Item{{Control: core.NewFoundingRaise(level)}})
 	return m
+}
+
+func (m *machine) foundCluster(level uint64) {
+	m.open()
+	m.t.Cleanup(m.closeStore)
+	m.apply([]core.Item{{Control: core.NewFoundingRaise(level)}})
 }
 
 func (m *machine) startStore(opts pebblestate.Options) {
 	store, err := pebblestate.Open(opts)
 	if err != nil {
 		m.t.Fatal(err)
+	}
+	if m.follow != nil {
+		m.follow(store)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	stopped := make(chan error, 1)
@@ -156,19 +171,23 @@ func (m *machine) encodeEntry(at state.Time, items []core.Item) []byte {
 	return raw
 }
 
-// applyBytes applies an entry, and with it acknowledges the records of the one before.
 func (m *machine) applyBytes(raw []byte) {
 	var e core.Entry
 	if err := m.codec.Decode(raw, &e); err != nil {
 		m.t.Fatal(err)
 	}
+	m.applyEntry(&e)
+}
+
+// applyEntry applies an entry, and with it acknowledges the records of the one before.
+func (m *machine) applyEntry(e *core.Entry) {
 	for i := range m.acks {
 		if m.acks[i].Through > 0 {
 			e.Items = append(e.Items, core.Item{Ack: &m.acks[i]})
 		}
 	}
 	m.index++
-	out := m.core.Apply(m.index, &e)
+	out := m.core.Apply(m.index, e)
 	clear(m.acks)
 	if out.Halt != nil || len(out.Seeks) > 0 {
 		m.t.Fatalf("halt %+v, wants %v", out.Halt, out.Seeks)

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"anabranch.dev/bench/cost/callgrind"
-	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/app/assembly"
 )
 
@@ -33,7 +32,7 @@ func TestCost(t *testing.T) {
 		t.Run(load.name, func(t *testing.T) {
 			defer debug.SetGCPercent(debug.SetGCPercent(assembly.GCPercent))
 			load.warmup += *costWarmup
-			m := newMachine(t, core.ClockWall).beginLoad(load, *costEvents)
+			m := startLoad(t, load, *costEvents)
 			m.flushStore()
 			stored := m.store.Stats()
 			stopCollector()
