@@ -54,6 +54,10 @@ func (h *Head) SetAttempt(a Attempt) {
 }
 
 func (h *Head) clearAttempt() {
+	if h.Extras == &onlyDelayed {
+		h.Extras = nil
+		return
+	}
 	h.SetAttempt(Attempt{})
 	if *h.Extras == (Extras{}) {
 		h.Extras = nil
@@ -62,10 +66,16 @@ func (h *Head) clearAttempt() {
 
 // MarkDelayed lets the next attempt be postponed. A shopper waits for a reservation, so that never is.
 func (h *Head) MarkDelayed() {
-	if !h.IsReservation() {
+	switch {
+	case h.Extras == nil:
+		h.Extras = &onlyDelayed
+	case !h.IsReservation():
 		h.EditExtras().IsDelayed = true
 	}
 }
+
+// onlyDelayed spares every order of a backlog two copies of [Extras]. It can be shared because an edit makes a copy.
+var onlyDelayed = Extras{IsDelayed: true}
 
 // EndDelay keeps the attempt from being postponed again.
 func (h *Head) EndDelay() { h.EditExtras().IsDelayed = false }

@@ -78,3 +78,25 @@ func isPhaseField(e ast.Expr) bool {
 	field, ok := e.(*ast.SelectorExpr)
 	return ok && field.Sel.Name == "Phase"
 }
+
+func TestDelayAllocatesNothingAndIsNotShared(t *testing.T) {
+	allocations := testing.AllocsPerRun(10, func() {
+		var h Head
+		h.MarkDelayed()
+		if h.BecomeDecided(feature.ShortHeads); h.Extras != nil {
+			t.Errorf("extras after the decision = %+v; want none", h.Extras)
+		}
+	})
+	if allocations != 0 {
+		t.Errorf("%g allocations for a delayed order; want 0", allocations)
+	}
+
+	var edited, other Head
+	edited.MarkDelayed()
+	other.MarkDelayed()
+	edited.EditExtras().Store = "shop"
+	edited.BecomeDecided(feature.ShortHeads)
+	if *edited.Extras != (Extras{Store: "shop"}) || *other.Extras != (Extras{IsDelayed: true}) {
+		t.Errorf("extras = %+v and %+v; want only the store, and only the delay", edited.Extras, other.Extras)
+	}
+}
