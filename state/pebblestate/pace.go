@@ -46,13 +46,28 @@ type pacedFS struct {
 // compactionCategory is how Pebble labels the output of a compaction.
 const compactionCategory vfs.DiskWriteCategory = "pebble-compaction"
 
+// backlogCategory labels the sstables of a run whose entries were large.
+const backlogCategory vfs.DiskWriteCategory = "backlog"
+
+// chooseCategory recognises the run of a backlog. Small pieces cost the kernel several times as much, and would
+// protect little: the log's sync of such an entry is larger than a piece.
+func chooseCategory(run backlog) vfs.DiskWriteCategory {
+	if run.bytes >= int64(run.entries)*2*trickleBytes {
+		return backlogCategory
+	}
+	return vfs.WriteCategoryUnspecified
+}
+
 // Create implements [vfs.FS], as does Remove.
 func (p pacedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	file, err := p.FS.Create(name, category)
 	if base := p.PathBase(name); err != nil || !isTableFile(base) && !isUnfinishedTable(base) {
 		return file, err
 	}
-	table := &trickledFile{File: file}
+	table := &trickledFile{File: file, pieceBytes: trickleBytes}
+	if category == backlogCategory {
+		table.pieceBytes = backlogPieceBytes
+	}
 	if category == compactionCategory {
 		return &slicedFile{table, p.pacer, newSlicer(p.pacer.mayRest)}, nil
 	}
@@ -65,17 +80,20 @@ func (p pacedFS) Remove(name string) error { return reclaim.Remove(name, p.FS.Re
 // megabytes at once, and the next sync of the Raft log would wait behind them all.
 type trickledFile struct {
 	vfs.File
+	pieceBytes    int64
 	written, sent int64
 }
 
-// trickleBytes add about 0.1 ms to that sync.
-const trickleBytes = 32 << 10
+const (
+	trickleBytes      = 32 << 10 // add about 0.1 ms to that sync
+	backlogPieceBytes = 1 << 20  // as large as an entry
+)
 
 // Write implements [vfs.File].
 func (f *trickledFile) Write(b []byte) (int, error) {
 	n, err := f.File.Write(b)
 	f.written += int64(n)
-	if whole := f.written - f.written%trickleBytes; err == nil && whole > f.sent {
+	if whole := f.written - f.written%f.pieceBytes; err == nil && whole > f.sent {
 		startWriteback(f.File, f.sent, whole-f.sent)
 		f.sent = whole
 	}

@@ -94,7 +94,7 @@ func TestTableIsHandedToTheDiskInPieces(t *testing.T) {
 		tier.SkipHere(t, "only Linux writes a part of a file back")
 	}
 	file := &writebackFile{}
-	table := &trickledFile{File: file}
+	table := &trickledFile{File: file, pieceBytes: trickleBytes}
 	for range 5 {
 		if _, err := table.Write(make([]byte, trickleBytes/2)); err != nil {
 			t.Fatal(err)
@@ -102,6 +102,22 @@ func TestTableIsHandedToTheDiskInPieces(t *testing.T) {
 	}
 	if want := []int{trickleBytes, 2 * trickleBytes}; !slices.Equal(file.askedAt, want) {
 		t.Errorf("writebacks began after %v bytes; want %v", file.askedAt, want)
+	}
+}
+
+func TestOnlyBacklogsAreHandedOverInLargePieces(t *testing.T) {
+	for run, want := range map[backlog]int64{
+		{entries: 5_000, bytes: 5 << 20}:   trickleBytes, // an order each
+		{entries: 10_000, bytes: 64 << 20}: trickleBytes, // a few orders each, and a full queue
+		{entries: 100, bytes: 64 << 20}:    backlogPieceBytes,
+	} {
+		file, err := pacedFS{vfs.NewMem(), &pacer{}}.Create(tablePrefix+"0", chooseCategory(run))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := file.(*trickledFile).pieceBytes; got != want {
+			t.Errorf("run %+v: pieces of %d bytes; want %d", run, got, want)
+		}
 	}
 }
 

@@ -127,7 +127,7 @@ func (w *writer) ingestRun(r *run) error {
 	// Plain blocks of rows cost a third less to write than Pebble's blocks of columns, which compactions make of them.
 	o := s.pebble.MakeWriterOptions(0, sstable.TableFormatPebblev2)
 	o.DisableValueBlocks = true
-	t := &tableSink{fs: s.pebble.FS, dir: s.opts.Dir, o: o}
+	t := &tableSink{fs: s.pebble.FS, dir: s.opts.Dir, o: o, category: chooseCategory(r.backlog)}
 	if err := cmp.Or(w.emitRun(r, t), t.finishTable()); err != nil {
 		return err
 	}
@@ -151,6 +151,8 @@ type tableSink struct {
 	w     sstable.RawWriter
 	bytes int
 	paths []string
+
+	category vfs.DiskWriteCategory
 }
 
 const tablePrefix = "run-" // of sstables that are not ingested yet
@@ -160,7 +162,7 @@ func (t *tableSink) beginTable() error {
 		return err
 	}
 	path := t.fs.PathJoin(t.dir, fmt.Sprint(tablePrefix, len(t.paths)))
-	file, err := t.fs.Create(path, vfs.WriteCategoryUnspecified)
+	file, err := t.fs.Create(path, t.category)
 	if err != nil {
 		return err
 	}
