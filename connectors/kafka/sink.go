@@ -250,8 +250,9 @@ func (s *recordSlab) convertRecords(records []connectors.OutRecord) []*kgo.Recor
 	out := make([]*kgo.Record, len(records))
 	for i := range records {
 		r, k, first := &records[i], &slab[i], len(headers)
-		for _, h := range r.Headers {
-			headers = append(headers, kgo.RecordHeader(h))
+		headers = slices.Grow(headers, len(r.Headers))[:first+len(r.Headers)]
+		for j := range r.Headers {
+			headers[first+j].Key, headers[first+j].Value = r.Headers[j].Key, r.Headers[j].Value
 		}
 		k.Topic, k.Key, k.Value, k.Headers = r.Topic, r.Key, r.Value, headers[first:]
 		out[i] = k

@@ -79,8 +79,9 @@ type txn struct {
 	event   operators.Event // kept here so that the reader can set its strings
 	records uint            // decoded with this memory
 
-	lastKind *kind    // see kindOf
-	unknown  []string // fields of the event at hand
+	lastKind   *kind    // see kindOf
+	unknown    []string // fields of the event at hand
+	shownNames shownNames
 
 	siblings       []operators.Event // see Record.AddSiblings
 	reservedEvents int               // see Record.ReserveEvents

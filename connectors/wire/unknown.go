@@ -61,7 +61,7 @@ func (tx *txn) collectUnknown(container uint32, path []byte, known []string) {
 	}
 	for i := container + 1; i < d.Nodes[container].Next; i = d.Nodes[i].Next {
 		n := &d.Nodes[i]
-		if n.Read && n.Size == 0 || d.IsEmpty(n) {
+		if n.Read && (n.Size == 0 || d.IsAllRead(i)) || d.IsEmpty(n) {
 			continue
 		}
 		var short [document.MaxEscapedName]byte
@@ -76,17 +76,38 @@ func (tx *txn) collectUnknown(container uint32, path []byte, known []string) {
 		default:
 			tx.refuseDryRun(i, n.Next)
 			if len(tx.unknown) <= MaxUnknownNames && !tx.isNoted(path, name) {
-				tx.unknown = AddUnknownName(tx.unknown, string(path)+ShownName(string(name)))
+				tx.unknown = AddUnknownName(tx.unknown, tx.shownNames.joinName(path, name))
 			}
 		}
 	}
 }
 
+// shownNames remembers the latest names of unknown fields, because a sender repeats them in every event. It has
+// only what may be shown.
+type shownNames [16]struct {
+	joined    string
+	pathBytes int
+}
+
+// joinName returns a path followed by the [ShownName] of a field.
+func (s *shownNames) joinName(path, name []byte) string {
+	if len(name) == 0 {
+		return string(path) + Hidden
+	}
+	last := &s[(len(name)+int(name[0])+int(name[len(name)-1]))%len(s)]
+	if last.pathBytes != len(path) || !isJoined(last.joined, path, name) {
+		last.joined, last.pathBytes = string(path)+ShownName(string(name)), len(path)
+	}
+	return last.joined
+}
+
+func isJoined(s string, path, name []byte) bool {
+	return len(s) == len(path)+len(name) && s[:len(path)] == string(path) && s[len(path):] == string(name)
+}
+
 // isNoted spares each further line of an order the making of a name.
 func (tx *txn) isNoted(path, name []byte) bool {
-	return slices.ContainsFunc(tx.unknown, func(s string) bool {
-		return len(s) == len(path)+len(name) && s[:len(path)] == string(path) && s[len(path):] == string(name)
-	})
+	return slices.ContainsFunc(tx.unknown, func(s string) bool { return isJoined(s, path, name) })
 }
 
 // tellUnknown passes on the unknown words and fields of the event just decoded, unless it is refused.

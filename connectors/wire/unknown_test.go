@@ -77,3 +77,16 @@ func TestUnknownFieldOfLinesIsNamedOnce(t *testing.T) {
 		t.Errorf("%v allocations with an unknown field in each of 100 lines, %v without; want none for each line", gifts, plain)
 	}
 }
+
+// Some of these share a slot, and the last two are joined to the same text.
+func TestRememberedNamesAreThoseShown(t *testing.T) {
+	var names shownNames
+	for range 2 {
+		for _, c := range [][2]string{{"", "a1x"}, {"", "a1x"}, {"", "a2x"}, {"", "a@x"}, {"lines[].", "a1x"}, {"", ""},
+			{"1234.", "1234"}, {"", "1234.1234"}} {
+			if got, want := names.joinName([]byte(c[0]), []byte(c[1])), c[0]+ShownName(c[1]); got != want {
+				t.Errorf("joinName(%q, %q) = %q; want %q", c[0], c[1], got, want)
+			}
+		}
+	}
+}

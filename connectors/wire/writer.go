@@ -2,6 +2,7 @@ package wire
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/hex"
 	"errors"
 	"math"
@@ -69,7 +70,27 @@ func (w *writer) beginMember(name string) []byte {
 	if name == "" {
 		return b
 	}
-	return append(append(append(b, '"'), name...), '"', ':')
+	return append(appendPlain(b, name), ':')
+}
+
+// appendPlain appends in quotes a string that needs no escapes. Most are short, and two overlapping moves cost
+// less than a call.
+func appendPlain(b []byte, s string) []byte {
+	const most = 16
+	n, at := len(s), len(b)
+	if n < 4 || n > most || cap(b)-at < most+2 {
+		return append(append(append(b, '"'), s...), '"')
+	}
+	to := (*[most + 2]byte)(b[at : at+most+2])
+	if n >= 8 {
+		binary.LittleEndian.PutUint64(to[1:], binary.LittleEndian.Uint64([]byte(s[:8])))
+		binary.LittleEndian.PutUint64(to[n-7:], binary.LittleEndian.Uint64([]byte(s[n-8:])))
+	} else {
+		binary.LittleEndian.PutUint32(to[1:], binary.LittleEndian.Uint32([]byte(s[:4])))
+		binary.LittleEndian.PutUint32(to[n-3:], binary.LittleEndian.Uint32([]byte(s[n-4:])))
+	}
+	to[0], to[n+1] = '"', '"'
+	return b[:at+n+2]
 }
 
 func (w *writer) writeString(name, value string) { w.String(name, &value) }
@@ -79,6 +100,10 @@ func (w *writer) Level() uint8 { return math.MaxUint8 }
 func (w *writer) VisitsRare(set bool) bool { return set }
 
 func (w *writer) Int(name string, p *int64) {
+	if uint64(*p) < 10 { // as most quantities are
+		w.b = append(w.beginMember(name), byte('0'+*p))
+		return
+	}
 	w.b = strconv.AppendInt(w.beginMember(name), *p, 10)
 }
 
@@ -93,7 +118,7 @@ func (w *writer) Bool(name string, p *bool) {
 func (w *writer) String(name string, p *string) {
 	s := *p
 	if document.IsPlain(s) {
-		w.b = append(append(append(w.beginMember(name), '"'), s...), '"')
+		w.b = appendPlain(w.beginMember(name), s)
 		return
 	}
 	if !utf8.ValidString(s) { // an unwritable record would block the outbox for ever

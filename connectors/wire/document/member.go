@@ -1,7 +1,5 @@
 package document
 
-import "math/bits"
-
 // FindMember returns an object's member by name, and whether it occurs twice. Null and "" count as
 // absent.
 func (d *Document) FindMember(object uint32, name string) (member uint32, twice bool) {
@@ -62,8 +60,14 @@ func (d *Document) indexMembers(object uint32) {
 	}
 }
 
-// bucketCount is a power of two that is more than twice the members, up to 64.
-func bucketCount(object *Node) uint32 { return 2 << bits.Len32(min(object.Size, 31)) }
+// bucketCount is a power of two that is at least twice the members, up to 64. Every lookup computes it, and counting
+// the bits of the size takes some processors as long as the rest of the lookup.
+func bucketCount(object *Node) uint32 {
+	if object.Size <= 8 {
+		return 16
+	}
+	return 64
+}
 
 func bucketOf[T string | []byte](object *Node, name T) uint32 {
 	hash := uint32(len(name))

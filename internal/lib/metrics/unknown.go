@@ -29,7 +29,11 @@ func (c *nameCounter) countName(scope, name string) (isFirst bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	key := [2]string{scope, name}
-	if c.counters[key] == nil && len(c.counters) >= maxNames {
+	if counter := c.counters[key]; counter != nil {
+		counter.Inc()
+		return false
+	}
+	if len(c.counters) >= maxNames {
 		key[1] = otherNames
 	}
 	isFirst = c.counters[key] == nil

@@ -1,7 +1,10 @@
 package notation
 
 import (
+	"math"
+	"math/rand/v2"
 	"testing"
+	"time"
 
 	"anabranch.dev/state"
 )
@@ -21,6 +24,21 @@ func TestParseTime(t *testing.T) {
 		"1.79525E+12", "1.8E+09"} {
 		if got, ok := ParseTime([]byte(text)); ok || got != 0 {
 			t.Errorf("ParseTime(%q) = %d, %v; want none", text, got, ok)
+		}
+	}
+}
+
+func TestAppendWallWritesWhatGoDoes(t *testing.T) {
+	const year10000 = 253402300800 * state.Second
+	times := []state.Time{math.MinInt64, -1, 0, 1, 10, 100_000, 999_999, state.Day - 1, year10000 - 1, year10000, math.MaxInt64}
+	random := rand.New(rand.NewPCG(1, 2))
+	for range 2000 {
+		at := state.Time(random.Int64N(int64(year10000)))
+		times = append(times, at, at-at%1000, at-at%state.Second)
+	}
+	for _, at := range times {
+		if got, want := AppendWall([]byte("at "), at), "at "+at.Wall().Format(time.RFC3339Nano); string(got) != want {
+			t.Errorf("AppendWall(%d) = %s; want %s", int64(at), got, want)
 		}
 	}
 }
