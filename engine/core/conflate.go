@@ -3,6 +3,7 @@ package core
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"anabranch.dev/engine/core/internal/duetime"
 	"anabranch.dev/internal/lib/feature"
@@ -53,6 +54,8 @@ type queuedRecord struct {
 	round        state.Time // when its round is due; a round takes records until it begins to leave
 	number       uint64     // 0 unless its operator keeps the numbers
 	record       *operators.Record
+
+	isReplaced bool // by a later one in the queue; it is not stored, and [conflater.indexQueue] restores it
 }
 
 // Visit leaves out the fields that publishing sets, so that the record can go to the outbox
@@ -149,8 +152,8 @@ func (c *conflater) keepLatest(from state.CellID, r *operators.Record) {
 	if last > c.flushed && !c.isLeaving(c.queue[last-1].round) {
 		round = c.queue[last-1].round
 	}
-	c.queue = append(c.queue, queuedRecord{uint64(from.Shard), uint64(from.Stage), from.Key, round, r.Number, r})
-	c.latest[c.queue[last].conflateKey()] = last
+	c.queue = append(c.queue, queuedRecord{uint64(from.Shard), uint64(from.Stage), from.Key, round, r.Number, r, false})
+	c.indexRecord(last)
 	if last-c.flushed >= maxQueuedRecords {
 		c.due = min(c.due, c.logTime)
 	}
@@ -199,8 +202,17 @@ func (c *conflater) rewindTo(to state.Time) {
 func (c *conflater) indexQueue() {
 	clear(c.latest)
 	for i := range c.queue {
-		c.latest[c.queue[i].conflateKey()] = i
+		c.indexRecord(i)
 	}
+}
+
+// indexRecord makes a record the latest of its key. Marking the one before spares a flush the lookup of each record.
+func (c *conflater) indexRecord(at int) {
+	key := c.queue[at].conflateKey()
+	if before, isQueued := c.latest[key]; isQueued {
+		c.queue[before].isReplaced = true
+	}
+	c.latest[key], c.queue[at].isReplaced = at, false
 }
 
 // flushRecords moves the records that have waited longest to the outbox, by shard, port and key.
@@ -211,16 +223,16 @@ func (c *conflater) flushRecords() {
 	}
 	batch, round, room := c.batch[:0], c.queue[c.flushed].round, c.chooseFlushSize()
 	for ; len(batch) < room && c.flushed < len(c.queue) && c.queue[c.flushed].round == round; c.flushed++ {
-		if row := &c.queue[c.flushed]; c.latest[row.conflateKey()] == c.flushed {
+		if row := &c.queue[c.flushed]; !row.isReplaced {
 			batch = append(batch, row)
 		}
 	}
 	slices.SortFunc(batch, func(a, b *queuedRecord) int {
-		x, y := a.conflateKey(), b.conflateKey()
-		if x.shardAndPort != y.shardAndPort {
-			return cmp.Compare(x.shardAndPort, y.shardAndPort)
+		x, y := a.record, b.record
+		if a.shard != b.shard || x.Port != y.Port {
+			return cmp.Compare(a.shard<<32|x.Port, b.shard<<32|y.Port)
 		}
-		return cmp.Or(cmp.Compare(x.key, y.key), cmp.Compare(a.number, b.number))
+		return cmp.Or(strings.Compare(x.Key, y.Key), cmp.Compare(a.number, b.number))
 	})
 	for _, row := range batch {
 		c.publishRecord(row)
@@ -238,7 +250,7 @@ func (c *conflater) chooseFlushSize() int {
 		return sliceRecords
 	}
 	for i, latest := 0, 0; i < len(waiting); i++ {
-		if c.latest[waiting[i].conflateKey()] != c.flushed+i {
+		if waiting[i].isReplaced {
 			continue
 		}
 		if latest++; latest > maxFlushRecords {

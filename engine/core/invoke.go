@@ -21,7 +21,8 @@ type invoker struct {
 	broadcasts *broadcasts
 	router     *router
 
-	records operators.Slab[operators.Record]
+	// Conflated records wait longer. In one slab they would keep the others, and their payloads, from being collected.
+	records, conflated operators.Slab[operators.Record]
 }
 
 // effect is something a call asked for beyond its own rows and timers: an emitted event if
@@ -77,7 +78,11 @@ func (v *invoker) applyEffect(e *effect, m *Message) {
 
 func (v *invoker) emitRecord(e *effect, m *Message) {
 	sink, port := e.route.sink, e.route.port
-	r := v.records.New()
+	slab := &v.records
+	if sink.Conflated {
+		slab = &v.conflated
+	}
+	r := slab.New()
 	r.Topic, r.Type, r.Port, r.Key, r.ID = sink.Topic, port.Name, uint64(port.ID), e.key, e.decisionID
 	r.Number, r.Cause, r.Bytes, r.Payload.Value = e.number, m.Cause, e.maxBytes, e.payload
 	if sink.Conflated {
