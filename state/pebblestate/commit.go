@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 
+	"anabranch.dev/internal/lib/prefetch"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 )
@@ -65,7 +66,10 @@ func (s *Store) endEntry(index uint64) {
 		}
 	}
 	s.drainDeferred(4 + len(s.changed)/8)
-	for _, c := range s.opened {
+	for i, c := range s.opened {
+		if ahead := i + closingLead; ahead < len(s.opened) {
+			s.index.warmEntry(s.opened[ahead].hash)
+		}
 		if c.queued = false; c.slots == 0 && c.directory == 0 && c.changed {
 			c.close() // most new keys, such as orders, are not used again soon
 		} else {
@@ -80,7 +84,10 @@ func (s *Store) endEntry(index uint64) {
 	s.queue.counts = s.counts
 }
 
-const prefetchRows = 64
+const (
+	prefetchRows = 64
+	closingLead  = 4 // cells that are closed while the index entry of a later one's directory is loaded
+)
 
 // prefetchChanges touches the memory that committing these rows will need. In these short loops
 // the cache misses overlap; in commitRow they would be serial.
@@ -99,10 +106,8 @@ func (s *Store) prefetchChanges(slots []*slot) {
 		}
 	}
 	for _, sl := range encoded[:n] {
-		if p := &s.index.parts[s.index.partOf(sl.hash)]; p.used > 0 {
-			home := p.firstPosition(sl.hash)
-			sum += p.entries[home].ref + p.entries[min(home+4, len(p.entries)-1)].ref
-		}
+		s.index.warmEntry(sl.hash)
+		prefetch.Pointee(sl.value, warmedBytes)
 	}
 	for _, sl := range encoded[:n] {
 		for _, a := range [...]address{sl.address, sl.tb.newest} {

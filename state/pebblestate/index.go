@@ -1,6 +1,10 @@
 package pebblestate
 
-import "bytes"
+import (
+	"bytes"
+
+	"anabranch.dev/internal/lib/prefetch"
+)
 
 // rowIndex maps a key to its current record in the row log, and can tell for most other keys
 // that they never had one. Eviction does not touch it: entries of evicted records stay until
@@ -13,6 +17,8 @@ type rowIndex struct {
 	size    int           // capacity of all parts, in entries
 	cursor  int           // part that was shrunk last
 	held    []indexEntry  // buffer of rebuildPart
+
+	hasEvicted bool // some filter has a key; asking an empty one is a cache miss too
 }
 
 // indexPart is a hash table with linear probing.
@@ -69,6 +75,15 @@ func (x *rowIndex) probePart(p *indexPart, hash uint64, key []byte) *indexEntry 
 	}
 }
 
+// warmEntry loads the entries at which a search for a hash begins into the processor's cache.
+func (x *rowIndex) warmEntry(hash uint64) {
+	if p := &x.parts[x.partOf(hash)]; p.used > 0 {
+		const probed = 4 // a search for a new key seldom goes further
+		at := min(p.firstPosition(hash), len(p.entries)-probed)
+		prefetch.Value((*[probed]indexEntry)(p.entries[at:]))
+	}
+}
+
 // hasHash reports whether a key with this hash may have a record.
 func (x *rowIndex) hasHash(hash uint64) bool {
 	p := &x.parts[x.partOf(hash)]
@@ -111,7 +126,10 @@ func (x *rowIndex) putRecord(hash uint64, r record, a address) (replaced address
 }
 
 // noteEvicted remembers a key that is in Pebble only.
-func (x *rowIndex) noteEvicted(hash uint64) { x.evicted[x.partOf(hash)].addHash(hash) }
+func (x *rowIndex) noteEvicted(hash uint64) {
+	x.hasEvicted = true
+	x.evicted[x.partOf(hash)].addHash(hash)
+}
 
 // mayBeEvicted reports whether a key without a record may have had one, or was passed to noteEvicted.
 func (x *rowIndex) mayBeEvicted(hash uint64) bool {
@@ -121,7 +139,7 @@ func (x *rowIndex) mayBeEvicted(hash uint64) bool {
 			return true
 		}
 	}
-	return x.evicted[x.partOf(hash)].mayContain(hash)
+	return x.hasEvicted && x.evicted[x.partOf(hash)].mayContain(hash)
 }
 
 // rebuildPart sizes a part for the records that the log still holds.
@@ -132,7 +150,7 @@ func (x *rowIndex) rebuildPart(part int) {
 		if x.log.inMemory(e.address()) {
 			held = append(held, e)
 		} else if e.ref != 0 && !e.isDeleted() {
-			x.evicted[part].addHash(e.hash)
+			x.noteEvicted(e.hash)
 		}
 	}
 	if size := minPartEntries + len(held)*8/3; size > before+before/8 || size < before-before/8 {

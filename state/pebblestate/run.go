@@ -7,6 +7,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"anabranch.dev/internal/lib/prefetch"
 	"anabranch.dev/state"
 )
 
@@ -14,11 +15,10 @@ import (
 // the writer uses it.
 type run struct {
 	*cut
-	slicer     *slicer
-	shards     [][]spanOffset // the dirty records of each
-	size       int            // of their keys and values, with those that later records replace
-	unsorted   []sortKey      // a buffer
-	prefetched byte           // never read: keeps the compiler from dropping loads
+	slicer   *slicer
+	shards   [][]spanOffset // the dirty records of each
+	size     int            // of their keys and values, with those that later records replace
+	unsorted []sortKey      // a buffer
 }
 
 // encodeDeferred applies the deferred changes to the cut's digests, and appends those that no
@@ -60,12 +60,18 @@ func newRun(c *cut, slicer *slicer) *run {
 				shards[shard] = append(shards[shard], spanOffset(i)<<32|spanOffset(at))
 				size += r.size() - headerBytes
 			}
+			if size := r.size(); size < usualBytes && len(r) > scanLeadBytes { // the next header would be a miss
+				r[scanLeadBytes:].warm(size)
+			}
 			at += r.size()
 			slicer.countStep()
 		}
 	}
 	return &run{cut: c, slicer: slicer, shards: shards, size: size}
 }
+
+// firstDepth is where the keys of a shard may differ: behind rowSpace and the shard.
+const firstDepth = 3
 
 // sortKey is a record with eight bytes of its key.
 type sortKey struct {
@@ -83,6 +89,9 @@ func (r *run) sortRecords(keys []sortKey, depth int) {
 	r.slicer.countStep()
 	ended, sorted := true, true
 	for i := range keys {
+		if ahead := i + sortLead; depth == firstDepth && ahead < len(keys) {
+			r.recordAt(keys[ahead].at).warm(keyedBytes)
+		}
 		key := r.recordAt(keys[i].at).key()
 		if len(key) >= depth+8 {
 			keys[i].word = binary.BigEndian.Uint64(key[depth:])
@@ -197,11 +206,10 @@ func (r *run) emitRows(to rowSink) (rows, size int, err error) {
 		for _, at := range records {
 			keys = append(keys, sortKey{at: at})
 		}
-		r.sortRecords(keys, 3) // behind rowSpace and the shard
+		r.sortRecords(keys, firstDepth)
 		for i, loaded := 0, 0; i < len(keys); {
-			if i >= loaded {
-				loaded = min(i+prefetchRows, len(keys))
-				r.prefetchRecords(keys[i:loaded])
+			for ; loaded < min(i+emitLead, len(keys)); loaded++ {
+				r.recordAt(keys[loaded].at).warm(usualBytes)
 			}
 			r.slicer.countStep()
 			first := r.recordAt(keys[i].at)
@@ -227,15 +235,15 @@ func (r *run) emitRows(to rowSink) (rows, size int, err error) {
 	return rows, size, nil
 }
 
-// prefetchRecords loads records in a loop that is short enough for the cache misses to overlap.
-func (r *run) prefetchRecords(keys []sortKey) {
-	const cacheLine = 64
-	var sum byte
-	for _, k := range keys {
-		b := r.recordAt(k.at)
-		for at := min(b.size(), 4*cacheLine) - 1; at >= headerBytes; at -= cacheLine { // links may be changing
-			sum += b[at]
-		}
-	}
-	r.prefetched = sum
-}
+// A run is far larger than the processor's cache, so each pass over its records loads them ahead.
+const (
+	scanLeadBytes = 4 << 10
+	sortLead      = 16 // records
+	emitLead      = 6  // records
+
+	keyedBytes = 64  // a header and a short key
+	usualBytes = 512 // an order. Reading a record's size would be the miss that loading ahead is to avoid
+)
+
+// warm loads the beginning of a record into the processor's cache.
+func (r record) warm(bytes int) { prefetch.Bytes(r[:min(len(r), bytes)]) }

@@ -3,6 +3,7 @@ package pebblestate
 import (
 	"slices"
 
+	"anabranch.dev/internal/lib/prefetch"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 )
@@ -47,6 +48,9 @@ func (f *freeList[T]) get() *T {
 	}
 	p := (*f)[last]
 	(*f)[last], *f = nil, (*f)[:last]
+	if last > 0 { // a large entry has pushed it out of the cache
+		prefetch.Value((*f)[last-1])
+	}
 	return p
 }
 
@@ -92,7 +96,9 @@ func (sl *slot) decodeValue() {
 // writeVersion changes the row inside the current entry.
 func (sl *slot) writeVersion(v version) {
 	s := sl.tb.cell.s
-	s.journal = append(s.journal, undoEntry{sl, sl.version})
+	s.journal = append(s.journal, undoEntry{})
+	undo := &s.journal[len(s.journal)-1] // filled in place: copying what was just written stalls the processor
+	undo.slot, undo.value, undo.expires, undo.level = sl, sl.value, sl.expires, sl.level
 	sl.writes++
 	if !sl.changed {
 		sl.changed, sl.used = true, s.tick

@@ -75,6 +75,7 @@ type Store struct {
 	disk         diskReader
 	key          []byte // a buffer
 	scratch      record // a buffer
+	warmer       warmer
 	prefetched   uint64 // never read: keeps the compiler from dropping loads
 
 	decodedBytes         int64 // estimated memory of open cells and slots

@@ -1,0 +1,45 @@
+package pebblestate
+
+import (
+	"slices"
+	"testing"
+
+	"anabranch.dev/state"
+)
+
+// deepItem notes the steps that it is asked for.
+type deepItem struct {
+	item
+	steps []int
+}
+
+func (d *deepItem) WarmStep(n int) { d.steps = append(d.steps, n) }
+
+func TestWarmLoadsOnlyOpenColdCells(t *testing.T) {
+	s := start(t, Options{Dir: t.TempDir()})
+	defer func() {
+		if err := s.end(); err != nil {
+			t.Error(err)
+		}
+	}()
+	open, closed, absent := state.CellID{Key: "open"}, state.CellID{Key: "closed"}, state.CellID{Shard: 9, Key: "absent"}
+	s.Cell(closed).Set(testTables[0], "", &item{}, 0)
+	s.Commit(1)
+	row := &deepItem{}
+	s.Cell(open).Set(testTables[0], "", row, 0)
+	ids := []state.CellID{absent, open, closed, open}
+
+	if s.Warm(ids); row.steps != nil {
+		t.Errorf("steps of a cell in use = %v; want none", row.steps)
+	}
+	for range coldUses + 1 {
+		s.Cell(state.CellID{Key: "other"})
+	}
+	before := s.counts
+	if s.Warm(ids); !slices.Equal(row.steps, []int{1, 2, 3}) {
+		t.Errorf("steps of a cold cell that is named twice = %v; want [1 2 3]", row.steps)
+	}
+	if s.counts != before || s.cells.findCell(hashCell(closed), closed) != nil {
+		t.Errorf("counts = %+v; want %+v, and no cell opened", s.counts, before)
+	}
+}
