@@ -155,7 +155,7 @@ func (c *Core) loadParts() {
 	c.scheduler = &scheduler{txn: t, timers: c.timers, conflater: c.conflater, erasures: c.erasures, dispatcher: dispatcher,
 		paused: t.groupCell.Get(tabPaused, "") != nil}
 	c.ingester = &ingester{txn: t, placement: c.placement, inputs: c.inputs, watermarks: c.watermarks,
-		dispatcher: dispatcher, scheduler: c.scheduler}
+		dispatcher: dispatcher, scheduler: c.scheduler, warmer: newWarmer(t, dispatcher)}
 	c.redriver = &redriver{t, c.placement, c.inputs, c.outcomes, c.outbox, c.deadLetters, dispatcher}
 
 	caches := &shardCaches{c.inputs, c.outbox, c.timers, c.decisions, c.conflater, c.deadLetters}

@@ -43,6 +43,7 @@
 //	invoker       invoke.go      makes one atomic operator call
 //	dispatcher    dispatch.go    runs a message to completion
 //	scheduler     scheduler.go   fires due timers between messages
+//	warmer        warm.go        loads the next events' rows into the processor's cache
 //	ingester      ingest.go      takes in events from Kafka and the API
 //	redriver      redrive.go     retries dead letters
 //	importer      import.go      takes in a shard from another group

@@ -20,6 +20,7 @@ type ingester struct {
 	watermarks *watermarks
 	dispatcher *dispatcher
 	scheduler  *scheduler
+	warmer     *warmer
 
 	message Message // reused by applyEvent
 }
@@ -44,6 +45,9 @@ func (in *ingester) applyRange(r *Range) {
 	}
 	next, events, isDelayed := r.To, int64(0), r.IsDelayed && in.level >= feature.DelayedOrders
 	for i := range r.Events {
+		if i%warmedEvents == 0 {
+			in.warmer.warmEvents(r.Events[i:])
+		}
 		if e := &r.Events[i]; e.Offset >= p.Next {
 			events += in.applyEvent(p, e, isDelayed)
 		}

@@ -100,7 +100,9 @@ func (m *Meta) SetInline(t *state.Table, row string, value state.Visitable, expi
 		return false
 	}
 	m.editInline()
-	m.inline = append(m.inline, InlineRow{Table: uint64(t.ID), Key: row, Expires: expires, Value: state.Nested{Value: value}})
+	m.inline = append(m.inline, InlineRow{})
+	added := &m.inline[len(m.inline)-1] // filled in place: copying what was just written stalls the processor
+	added.Table, added.Key, added.Expires, added.Value.Value = uint64(t.ID), row, expires, value
 	m.ownInline = m.inline
 	return true
 }
