@@ -115,6 +115,11 @@ func (s *sinkWorker) runOp(ctx context.Context, op leader.Op, batch *outBatch) s
 	return r
 }
 
+// recordWarmer is an encoder that can load the next records into the processor's cache.
+type recordWarmer interface{ WarmRecords([]*operators.Record) }
+
+const warmedRecords = 32
+
 // outBatch holds the encoded records of one operation, reusing the memory of the one before.
 type outBatch struct {
 	records []connectors.OutRecord
@@ -125,7 +130,11 @@ func (b *outBatch) encodeRecords(e connectors.Encoder, records []*operators.Reco
 	b.records = slices.Grow(b.records[:0], len(records))[:len(records)]
 	b.buffer.Reset()
 	buffered, ok := e.(connectors.BufferEncoder)
+	warmer, _ := e.(recordWarmer)
 	for i, r := range records {
+		if warmer != nil && i%warmedRecords == 0 {
+			warmer.WarmRecords(records[i:min(i+warmedRecords, len(records))])
+		}
 		if ok {
 			b.records[i], err = buffered.EncodeInto(&b.buffer, r)
 		} else {
