@@ -58,12 +58,14 @@ func (s *Store) openSnapshot(v *view) error {
 // Index implements [state.Reader].
 func (v *view) Index() uint64 { return v.index }
 
-// Close implements [state.Reader].
+// Close implements [state.Reader]. The store tracks the view until its snapshot is closed. Otherwise
+// [Store.Close] or a sweep could overtake this call.
 func (v *view) Close() error {
+	err := v.closeSnapshot()
 	v.s.mu.Lock()
+	defer v.s.mu.Unlock()
 	delete(v.s.views, v)
-	v.s.mu.Unlock()
-	return v.closeSnapshot()
+	return err
 }
 
 // closeSnapshot waits for a running read and closes the snapshot.

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -85,5 +87,31 @@ func TestView(t *testing.T) {
 	}
 	if _, err := s.View(ctx); !errors.Is(err, state.ErrClosed) {
 		t.Errorf("View after Close = %v; want %v", err, state.ErrClosed)
+	}
+}
+
+// If the store forgot a view first, it could close Pebble under the view's iterator.
+func TestViewIsTrackedUntilItsIteratorIsClosed(t *testing.T) {
+	s := start(t, Options{FS: vfs.NewMem()})
+	rows, err := s.Browse(t.Context(), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows.Cell(state.CellID{Shard: 7, Key: "k"}) // opens the iterator
+	v := rows.(*browser).rowSource.(*view)
+	isOpen := func() bool { return v.withSnapshot("test", func(pebble.Reader) error { return nil }) == nil }
+
+	s.mu.Lock() // the store can't forget the view
+	closed := make(chan error, 1)
+	go func() { closed <- rows.Close() }()
+	for deadline := time.Now().Add(30 * time.Second); isOpen() && time.Now().Before(deadline); {
+		runtime.Gosched()
+	}
+	if isOpen() {
+		t.Error("the view stays open until the store has forgotten it")
+	}
+	s.mu.Unlock()
+	if err := errors.Join(s.end(), <-closed); err != nil {
+		t.Error(err)
 	}
 }
