@@ -3,6 +3,7 @@
 package group
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -50,7 +51,11 @@ func flipped(dir, pattern string, rng *rand.Rand) (string, error) {
 	if err != nil || len(b) == 0 {
 		return "", fmt.Errorf("%s: %d bytes, %w", path, len(b), err)
 	}
-	at, bit := rng.IntN(len(b)), rng.IntN(8)
+	used := len(b)
+	if strings.HasSuffix(path, ".wal") { // nothing reads the zeros ahead of the last record
+		used = max(1, len(bytes.TrimRight(b, "\x00")))
+	}
+	at, bit := rng.IntN(used), rng.IntN(8)
 	b[at] ^= 1 << bit
 	// It may be linked.
 	return fmt.Sprintf("bit %d of byte %d of %d of %s", bit, at, len(b), filepath.Base(path)), errors.Join(os.Remove(path), os.WriteFile(path, b, 0o644))

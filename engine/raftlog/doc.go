@@ -1,7 +1,7 @@
 // Package raftlog keeps one group's Raft log, votes and snapshots on disk.
 //
 // It adds to raft-wal a checksum per record, a mark below which the log may never end, a
-// choice of durability, reading ahead, and recovery from a crash while a segment is sealed.
+// choice of durability, cheaper syncs, reading ahead, and recovery from a crash while a segment is sealed.
 // A log that has lost or changed a record is refused on opening, with [ErrCorrupt], [ErrBehind] or
 // [ErrUnclean].
 //

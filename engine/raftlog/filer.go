@@ -27,7 +27,7 @@ func newFiler(dir string, d *disk, rotate *atomic.Bool) filer {
 // Create implements types.SegmentFiler.
 func (f filer) Create(info types.SegmentInfo) (types.SegmentWriter, error) {
 	info.Codec = codecID
-	fs := &segmentFS{VFS: f.disk}
+	fs := f.newTailFS(info)
 	w, err := segment.NewFiler(f.dir, fs).Create(info)
 	if err != nil {
 		return nil, err
@@ -37,12 +37,20 @@ func (f filer) Create(info types.SegmentInfo) (types.SegmentWriter, error) {
 
 // RecoverTail implements types.SegmentFiler.
 func (f filer) RecoverTail(info types.SegmentInfo) (types.SegmentWriter, error) {
-	fs := &segmentFS{VFS: f.disk}
+	fs := f.newTailFS(info)
 	w, err := segment.NewFiler(f.dir, fs).RecoverTail(info)
 	if err != nil {
 		return nil, err
 	}
 	return f.wrapWriter(w, fs.file)
+}
+
+// newTailFS returns the file system for a segment that is appended to.
+func (f filer) newTailFS(info types.SegmentInfo) *segmentFS {
+	if f.disk.memory { // no append waits for a sync
+		return &segmentFS{VFS: f.disk}
+	}
+	return &segmentFS{VFS: f.disk, zeroUntil: int64(info.SizeLimit)}
 }
 
 // Open implements types.SegmentFiler.

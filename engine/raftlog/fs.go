@@ -9,6 +9,6 @@ import (
 )
 
 // newFS and newMeta return the real disk. The faults build tag replaces them.
-func newFS() types.VFS { return fs.New() }
+func newFS() types.VFS { return dataFS{fs.New()} }
 
 func newMeta() types.MetaStore { return &metadb.BoltMetaDB{} }

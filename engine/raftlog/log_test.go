@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -117,7 +118,11 @@ func TestCrashAnywhere(t *testing.T) {
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			for _, how := range []crash{killed, powerLost, torn} {
+			crashes := []crash{killed, powerLost, torn}
+			if op == OpSync { // few ways to tear a seal leave its index behind
+				crashes = append(crashes, slices.Repeat([]crash{torn}, 8)...)
+			}
+			for _, how := range crashes {
 				images = append(images, image{fs.clone(how, rnd), meta.clone(), how, acked.Load(), fmt.Sprintf("%s %s", op, name)})
 			}
 			return nil

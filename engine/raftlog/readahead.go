@@ -67,14 +67,18 @@ func (f *recoveredFile) ReadAt(b []byte, offset int64) (int, error) {
 // segmentFS lets raft-wal open one segment, and keeps the file for the segment's [recordReader].
 type segmentFS struct {
 	types.VFS
-	file io.ReaderAt
+	file      io.ReaderAt
+	zeroUntil int64 // see [zeroingFile]; 0 for no zeros
 }
 
 // Create implements types.VFS.
 func (s *segmentFS) Create(dir, name string, size uint64) (types.WritableFile, error) {
 	file, err := s.VFS.Create(dir, name, size)
+	if err != nil {
+		return nil, err
+	}
 	s.file = file
-	return file, err
+	return &zeroingFile{WritableFile: file, size: s.zeroUntil}, nil
 }
 
 // OpenReader implements types.VFS.
@@ -91,5 +95,5 @@ func (s *segmentFS) OpenWriter(dir, name string) (types.WritableFile, error) {
 		return nil, err
 	}
 	s.file = file
-	return &recoveredFile{WritableFile: file, ahead: readAhead{file: file}}, nil
+	return &recoveredFile{WritableFile: &zeroingFile{WritableFile: file, size: s.zeroUntil}, ahead: readAhead{file: file}}, nil
 }
