@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"anabranch.dev/connectors"
 )
@@ -16,10 +17,13 @@ type appliedIndex struct {
 	changed sync.Cond
 	index   atomic.Uint64
 	closed  bool // no entry will be applied any more. Guarded by mu
+
+	requested  atomic.Uint64 // entries up to it must not wait for a batch; see [batcher]. Written under mu
+	newRequest chan struct{}
 }
 
 func newAppliedIndex(f *failure) *appliedIndex {
-	a := &appliedIndex{failure: f}
+	a := &appliedIndex{failure: f, newRequest: make(chan struct{}, 1)}
 	a.changed.L = &a.mu
 	return a
 }
@@ -39,6 +43,7 @@ func (a *appliedIndex) waitFor(ctx context.Context, index uint64) error {
 	if a.Load() >= index {
 		return nil
 	}
+	a.requestIndex(index)
 	defer context.AfterFunc(ctx, a.wakeWaiters)()
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -52,6 +57,29 @@ func (a *appliedIndex) waitFor(ctx context.Context, index uint64) error {
 		a.changed.Wait()
 	}
 	return nil
+}
+
+// requestIndex has the entries up to an index applied as soon as they are committed.
+func (a *appliedIndex) requestIndex(index uint64) {
+	a.mu.Lock()
+	a.requested.Store(max(a.requested.Load(), index))
+	a.mu.Unlock()
+	notify(a.newRequest)
+}
+
+// awaitRequest waits until an entry is requested, or for a limit. It is for the apply goroutine only.
+func (a *appliedIndex) awaitRequest(index uint64, limit time.Duration) {
+	if limit <= 0 {
+		return
+	}
+	timeout := time.After(limit)
+	for a.requested.Load() < index {
+		select {
+		case <-a.newRequest:
+		case <-timeout:
+			return
+		}
+	}
 }
 
 // endWaits fails all waits for later entries, present and future. A replica that has left its group

@@ -104,6 +104,7 @@ type Config struct {
 
 	scrubFirst     time.Duration // delay of the first scrub, for tests
 	maxArchiveWait time.Duration // replaces the constant, for tests
+	applyEvery     time.Duration // the same
 }
 
 func (c Config) withDefaults() Config {
@@ -116,6 +117,7 @@ func (c Config) withDefaults() Config {
 	c.MaxRequests = cmp.Or(c.MaxRequests, 5000)
 	c.scrubFirst = cmp.Or(c.scrubFirst, scrubFirst)
 	c.maxArchiveWait = cmp.Or(c.maxArchiveWait, maxArchiveWait)
+	c.applyEvery = cmp.Or(c.applyEvery, applyEvery)
 	if c.Wall == nil {
 		c.Wall = time.Now
 	}

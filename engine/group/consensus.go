@@ -28,6 +28,8 @@ type consensus struct {
 	storage *storage
 	applied *appliedIndex
 
+	noteEntries func(logs []*raft.Log) // see [batcher.noteEntries]
+
 	raft      *raft.Raft
 	transport *transport
 	streams   *streams
@@ -71,7 +73,10 @@ func (c *consensus) startRaft(machine raft.FSM, members *configuration, level fu
 	c.transport = &transport{cfg: c.cfg, streams: c.streams, members: members, lastIndex: log.last.Load, level: level,
 		rank: c.electionRank, standsAgainstLeader: c.standsAgainstLeader}
 	c.transport.startServing(conf.Logger)
-	log.beforeWrite = func(logs []*raft.Log) { c.transport.sendEarly(logs, c.CommitIndex()) }
+	log.beforeWrite = func(logs []*raft.Log) {
+		c.transport.sendEarly(logs, c.CommitIndex())
+		c.noteEntries(logs)
+	}
 	if !exists && len(c.cfg.Voters) > 0 {
 		if err := raft.BootstrapCluster(conf, log, log, snapshots, c.transport, initialConfiguration(c.cfg.Voters)); err != nil {
 			return err
@@ -120,6 +125,7 @@ func (c *consensus) endSoloTimeouts() error {
 // stopRaft shuts Raft down. With handOver a leader first transfers its leadership, which is
 // much faster than an election.
 func (c *consensus) stopRaft(handOver bool) error {
+	c.applied.requestIndex(math.MaxUint64) // no more batches
 	// A second try at a peer that has just not answered would block a goroutine of Raft for ever.
 	if handOver && c.leadsOthers() && time.Since(time.Unix(0, c.transferFailed.Load())) > c.cfg.Timeout {
 		if err := c.transferTo(""); err != nil {
@@ -180,6 +186,7 @@ func (c *consensus) Leader() string {
 
 func (c *consensus) isRunning() bool   { return c.started.Load() && !c.failure.isStopped() }
 func (c *consensus) isLeader() bool    { return c.raft.State() == raft.Leader }
+func (c *consensus) isFollower() bool  { return c.started.Load() && c.raft.State() == raft.Follower }
 func (c *consensus) leadsOthers() bool { return c.isLeader() && len(c.listVoters()) > 1 }
 
 // listVoters returns the voters of the newest configuration in the log, committed or not.

@@ -22,6 +22,7 @@ type fsm struct {
 	storage       *storage
 	replica       *replica
 	configuration *configuration
+	batcher       *batcher
 	lead          *leadLoop
 	snapshotter   *snapshotter
 	replies       *replies
@@ -34,6 +35,7 @@ func (f *fsm) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
 // ApplyBatch implements raft.BatchingFSM.
 func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
+	f.batcher.awaitBatch(logs[0].Index)
 	if isBacklog(logs) {
 		// Go interrupts a busy goroutine every 10 ms and resumes it on any thread. The kernel then sees
 		// several light threads, and may leave them all waiting on one processor while another is idle.

@@ -49,6 +49,8 @@ func (s *snapshotter) isDue(lastSnapshot uint64) bool {
 // TakeSnapshot takes a snapshot now and compacts the log.
 func (s *snapshotter) TakeSnapshot() error {
 	r := s.consensus.raft
+	// The apply goroutine begins the snapshot. It must not wait for a batch first, even of entries that are on their way.
+	s.replica.applied.requestIndex(r.LastIndex() + maxUnapplied)
 	if newest, applied := s.storage.snapshotIndex(), s.replica.applied.Load(); applied > newest {
 		o := r.ReloadableConfig()
 		o.TrailingLogs = countTrailing(s.cfg, applied-newest, s.logBytes.Load())
