@@ -148,6 +148,15 @@ func (g *Group) runHousekeeping(ctx context.Context) {
 	}
 }
 
+// ReadStateIndex is [replica.ReadStateIndex] for a follower's read. That follower may be a spare one, so the
+// leader stops gathering entries for it.
+func (g *Group) ReadStateIndex() (index uint64, err error) {
+	if g.consensus.started.Load() {
+		g.consensus.transport.followerReads.Add(1)
+	}
+	return g.replica.ReadStateIndex()
+}
+
 // Close releases a group that was never run. After a fault it returns only that fault,
 // since later errors follow from it.
 func (g *Group) Close() error {

@@ -34,6 +34,8 @@ const (
 	earlyBytes = 8 << 10
 	// batchInterval is how long work is batched if no decision waits for it.
 	batchInterval = 2 * time.Millisecond
+	// maxGatherIntervals is how many of them a spare follower's entries wait at most.
+	maxGatherIntervals = 5
 )
 
 // AppendEntriesPipeline implements raft.Transport. Without a pipeline, and after one has
@@ -88,10 +90,32 @@ func (p *pipeline) AppendEntries(q *raft.AppendEntriesRequest, a *raft.AppendEnt
 	p.next.RPCHeader, p.next.Term = q.RPCHeader, q.Term
 	p.next.PrevLogEntry, p.next.PrevLogTerm = lastEntry(q)
 	p.matched.Store(p.next.PrevLogEntry)
-	if n := len(q.Entries); n > 0 && n < maxAppendEntries && p.isSpare() {
-		time.Sleep(batchInterval)
+	if n := len(q.Entries); n > 0 && n < maxAppendEntries && p.isSpareFor(p.matched.Load()) {
+		p.gatherEntries()
 	}
 	return result, nil
+}
+
+// gatherEntries keeps entries from a spare follower, which can then sync many at once. It looks
+// every batchInterval whether the follower is needed, or whether waiting has become useless.
+func (p *pipeline) gatherEntries() {
+	t, matched := p.transport, p.matched.Load()
+	reads, before := t.followerReads.Load(), matched
+	for range maxGatherIntervals {
+		time.Sleep(batchInterval)
+		last := t.lastIndex()
+		switch {
+		case last == before: // the group is idle, or the leader is handing over
+			return
+		case !p.isSpareFor(before): // a follower that the majority needs is slow
+			return
+		case last >= matched+maxAppendEntries/2: // more might not fit into one request
+			return
+		case t.followerReads.Load() != reads: // this follower may be waiting to serve a read
+			return
+		}
+		before = last
+	}
 }
 
 // roundTrip gets the response to a request, which may have been sent early.
@@ -137,10 +161,10 @@ func (t *transport) sendEarly(logs []*raft.Log, commit uint64) {
 	}
 }
 
-// isSpare reports whether a majority had the last request without this follower, which can
+// isSpareFor reports whether a majority has an entry without this follower, which can
 // then take its entries in batches. It counts only voters that stand for election before
 // this one (see [failover]): the first candidate needs the longest log.
-func (p *pipeline) isSpare() bool {
+func (p *pipeline) isSpareFor(index uint64) bool {
 	members := p.transport.members.latest.Load()
 	if members == nil {
 		return false
@@ -152,7 +176,7 @@ func (p *pipeline) isSpare() bool {
 			continue
 		}
 		voters++
-		if s.ID < p.follower && slices.ContainsFunc(pipelines, func(o *pipeline) bool { return o.follower == s.ID && o.matched.Load() >= p.matched.Load() }) {
+		if s.ID < p.follower && slices.ContainsFunc(pipelines, func(o *pipeline) bool { return o.follower == s.ID && o.matched.Load() >= index }) {
 			have++
 		}
 	}

@@ -3,6 +3,8 @@ package group
 import (
 	"reflect"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -52,9 +54,48 @@ func TestFirstCandidateIsNeverSpare(t *testing.T) {
 	second.matched.Store(5)
 	for matched, want := range map[uint64]bool{4: false, 5: true, 6: true} {
 		first.matched.Store(matched)
-		if first.isSpare() || second.isSpare() != want {
-			t.Errorf("at %d and 5: spare %v and %v; want false and %v", matched, first.isSpare(), second.isSpare(), want)
+		if a, b := first.isSpareFor(matched), second.isSpareFor(5); a || b != want {
+			t.Errorf("at %d and 5: spare %v and %v; want false and %v", matched, a, b, want)
 		}
+	}
+}
+
+func TestEntriesAreGatheredOnlyWhileSpareFollowerIsNotNeeded(t *testing.T) {
+	const start = 100
+	for name, tt := range map[string]struct {
+		perInterval, until uint64 // entries that the leader writes, and its last one
+		firstUntil         uint64 // the last entry that the first follower acknowledges
+		readIn             int    // the interval in which a follower asks for a read index
+		want               int    // intervals
+	}{
+		"steady":           {2, 999, 999, 0, maxGatherIntervals},
+		"idle":             {0, 999, 999, 0, 1},
+		"idle later":       {2, start + 2, 999, 0, 2},
+		"first is slow":    {2, 999, start, 0, 2},
+		"request is full":  {16, 999, 999, 0, 2},
+		"a follower reads": {2, 999, 999, 3, 3},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			tr := &transport{members: &configuration{}}
+			tr.members.setIfNewer(1, initialConfiguration(firstVoters))
+			first, spare := &pipeline{transport: tr, follower: "n2.1"}, &pipeline{transport: tr, follower: "n3.1"}
+			tr.pipelines = []*pipeline{first, spare}
+			spare.matched.Store(start)
+			began := time.Now()
+			countIntervals := func() int { return int(time.Since(began) / batchInterval) }
+			tr.lastIndex = func() uint64 {
+				last := min(start+uint64(countIntervals())*tt.perInterval, tt.until)
+				first.matched.Store(min(last, tt.firstUntil))
+				if countIntervals() == tt.readIn {
+					tr.followerReads.Add(1)
+				}
+				return last
+			}
+			spare.gatherEntries()
+			if got := countIntervals(); got != tt.want {
+				t.Errorf("%s: gathered for %d intervals; want %d", name, got, tt.want)
+			}
+		})
 	}
 }
 

@@ -31,6 +31,7 @@ type transport struct {
 	installFailed chan struct{} // signalled when a follower could not install a snapshot
 	confirmations confirmations
 	copying       atomic.Pointer[snapshotCopy] // the latest that was slowed down
+	followerReads atomic.Uint64                // see [Group.ReadStateIndex]
 	serving       sync.WaitGroup
 
 	mu        sync.Mutex    // guards what follows
