@@ -271,6 +271,13 @@ func countEvents(e *core.Entry) (n int) {
 	return n
 }
 
+const (
+	// checkFuturesEvery is how late a refused proposal may be noticed. Raft reports a lost leadership at once.
+	checkFuturesEvery = 10 * time.Millisecond
+	// maxFutures is far more than a leader proposes in that time.
+	maxFutures = 1024
+)
+
 // watchFutures reports failed proposals to the inbox. It has a goroutine of its own.
 func (l *leadership) watchFutures() {
 	for f := range l.futures {
@@ -278,7 +285,7 @@ func (l *leadership) watchFutures() {
 			l.inbox.postWork(func(w *work) { w.lost = cmp.Or(w.lost, err) })
 		}
 		if len(l.futures) == 0 {
-			time.Sleep(batchInterval) // instead of being woken twice for every entry
+			time.Sleep(checkFuturesEvery) // instead of being woken twice for every entry
 		}
 	}
 }
