@@ -77,6 +77,7 @@ func (c *consensus) startRaft(machine raft.FSM, members *configuration, level fu
 		c.transport.sendEarly(logs, c.CommitIndex())
 		c.noteEntries(logs)
 	}
+	log.afterWrite = c.transport.acknowledgeEarly
 	if !exists && len(c.cfg.Voters) > 0 {
 		if err := raft.BootstrapCluster(conf, log, log, snapshots, c.transport, initialConfiguration(c.cfg.Voters)); err != nil {
 			return err

@@ -28,7 +28,7 @@ type logStore struct {
 	archiver   Archiver      // nil without an archive; set before Raft starts
 	neededFrom atomic.Uint64 // entries before it are kept only for the archiver
 
-	beforeWrite func(logs []*raft.Log) // set before Raft starts
+	beforeWrite, afterWrite func(logs []*raft.Log) // set before Raft starts; a write that fails has no afterWrite
 
 	last, lastEffective atomic.Uint64 // index of the last entry; of the last that reaches the FSM
 	lastAtOpen          uint64
@@ -145,6 +145,7 @@ func (s *logStore) StoreLogs(logs []*raft.Log) error {
 		}
 	}
 	s.last.Store(logs[len(logs)-1].Index)
+	s.afterWrite(logs)
 	return nil
 }
 

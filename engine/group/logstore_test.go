@@ -141,7 +141,7 @@ func TestCommandReplacedByNoops(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.beforeWrite = func([]*raft.Log) {}
+	s.beforeWrite, s.afterWrite = func([]*raft.Log) {}, func([]*raft.Log) {}
 	if err := errors.Join(
 		s.StoreLogs([]*raft.Log{{Index: 1, Type: raft.LogCommand}, {Index: 2, Type: raft.LogBarrier}, {Index: 3, Type: raft.LogCommand}}),
 		s.DeleteRange(3, 3),

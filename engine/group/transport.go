@@ -30,8 +30,9 @@ type transport struct {
 	rpcs          chan raft.RPC // of both kinds of streams
 	installFailed chan struct{} // signalled when a follower could not install a snapshot
 	confirmations confirmations
-	copying       atomic.Pointer[snapshotCopy] // the latest that was slowed down
-	followerReads atomic.Uint64                // see [Group.ReadStateIndex]
+	copying       atomic.Pointer[snapshotCopy]   // the latest that was slowed down
+	incoming      atomic.Pointer[incomingAppend] // the latest that Raft was handed, until it has responded
+	followerReads atomic.Uint64                  // see [Group.ReadStateIndex]
 	serving       sync.WaitGroup
 
 	mu        sync.Mutex    // guards what follows
@@ -123,25 +124,6 @@ func (t *transport) acceptAppends() {
 				t.cfg.Log.Warn("stream from the leader broke", "err", err)
 			}
 		})
-	}
-}
-
-// serveAppends is the follower's end of a pipeline.
-func (t *transport) serveAppends(c *appendConn) error {
-	responses := make(chan raft.RPCResponse, 1)
-	for {
-		q, err := c.readRequest()
-		if err != nil {
-			return err
-		}
-		t.dispatchRPC(raft.RPC{Command: q, RespChan: responses})
-		a := <-responses
-		if a.Error != nil {
-			return a.Error
-		}
-		if err := c.writeResponse(a.Response.(*raft.AppendEntriesResponse)); err != nil {
-			return err
-		}
 	}
 }
 
