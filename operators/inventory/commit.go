@@ -107,13 +107,14 @@ func (tx *txn) storeShelf(sh *shelf) {
 	if wereMany := tx.o.shelves.Put(tx.c, new(sh.row), sh.stored); !wereMany {
 		return
 	}
-	if tx.accounts.ListEdition == 0 {
-		tx.indexer.beginSummary()
-	}
 	if status := tx.indexer.readIndexState(); status == indexNeedless {
 		tx.o.shelves.joinRows(tx.c)
 	} else {
 		tx.indexer.followShelf(sh, status)
+	}
+	// Every SKU's first shelf has a row of its own until it is joined above.
+	if tx.accounts.ListEdition == 0 && tx.o.shelves.listFew(tx.c) == nil {
+		tx.indexer.beginSummary()
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 )
@@ -122,4 +123,27 @@ func TestIndexReadsManyShelvesOnlyForANewOne(t *testing.T) {
 	wantReads("a count", 1)
 	c.tell("stock.counted", &event.StockCounted{SKU: sku, Location: "new", Quantity: 5})
 	wantReads("a new store", 2)
+}
+
+// A summary would add to each sale of an SKU whose shelves the index reads as one row anyway.
+func TestOnlyManyShelvesGetASummary(t *testing.T) {
+	rig, _ := openListedRig(t, feature.ShelfSummaries)
+	c := &crowd{t: t, rig: rig}
+	for shelves := 1; shelves <= 17; shelves++ {
+		count := &event.StockCounted{SKU: sku, Location: fmt.Sprint("store-", shelves), Quantity: 5}
+		c.tell("stock.counted", count)
+		c.step(state.Second)
+		count.Quantity++
+		c.tell("stock.counted", count)
+
+		hasSummary := false
+		err := rig.Rows("inventory", sku, func(_ *state.Table, _ string, value state.Visitable) {
+			accounts, isAccounts := value.(*inventory.Accounts)
+			hasSummary = hasSummary || isAccounts && accounts.ListEdition != 0
+		})
+		want := shelves > 16
+		if err != nil || hasSummary != want {
+			t.Fatalf("an SKU with %d shelves has a summary = %t, %v; want %t", shelves, hasSummary, err, want)
+		}
+	}
 }
