@@ -172,7 +172,7 @@ func (n *inspector) checkRow(id state.CellID, t *state.Table, row string, value 
 		if t.ID == tabOutboxHead.ID {
 			n.outbox.queueHead = *v
 		} else {
-			n.laneTo(id.Key).queueHead = *v
+			n.findLaneCheck(id.Key).queueHead = *v
 		}
 	case *counterPage:
 		n.readLaneCounters(t, row, v)
@@ -219,7 +219,7 @@ func (n *inspector) checkRecord(row string, r *operators.Record) {
 	n.checkNumber(&n.outbox, number)
 }
 
-func (n *inspector) laneTo(to string) *queueCheck {
+func (n *inspector) findLaneCheck(to string) *queueCheck {
 	if n.lanes[to] == nil {
 		n.lanes[to] = &queueCheck{name: "lane to " + to}
 	}
@@ -230,9 +230,9 @@ func (n *inspector) readLaneCounters(t *state.Table, row string, page *counterPa
 	page.visitCounters(row, func(to state.Shard, number uint64) {
 		switch t.ID {
 		case tabLaneSent.ID:
-			n.laneTo(shardKey(to)).Next = number + 1
+			n.findLaneCheck(shardKey(to)).Next = number + 1
 		case tabLaneAcked.ID:
-			n.laneTo(shardKey(to)).Acked = number
+			n.findLaneCheck(shardKey(to)).Acked = number
 		}
 	})
 }
@@ -246,7 +246,7 @@ func (n *inspector) checkLaneMessage(to, row string, v *laneRow) {
 	if !ok || v.Index > n.reader.Index() {
 		n.faultf("lane to %s: %x is of entry %d, the state is at %d", to, row, v.Index, n.reader.Index())
 	}
-	n.checkNumber(n.laneTo(to), number)
+	n.checkNumber(n.findLaneCheck(to), number)
 }
 
 func (n *inspector) checkDeadLetter(row string, d *operators.DeadLetter) {

@@ -51,16 +51,18 @@ var pageKeys = func() string {
 func pageKey(s state.Shard) string { return pageKeys[s/pageCounters*2:][:2] }
 
 func readCounter(cell state.Cell, t *state.Table, s state.Shard) uint64 {
-	if page, ok := cell.Get(t, pageKey(s)).(*counterPage); ok {
-		return page[s%pageCounters]
+	page, found := cell.Get(t, pageKey(s)).(*counterPage)
+	if !found {
+		return 0
 	}
-	return 0
+	return page[s%pageCounters]
 }
 
 // copyPageWith returns a copy of a shard's page, in which its counter is n.
 func copyPageWith(cell state.Cell, t *state.Table, s state.Shard, n uint64) *counterPage {
 	page := new(counterPage)
-	if stored, ok := cell.Get(t, pageKey(s)).(*counterPage); ok {
+	stored, found := cell.Get(t, pageKey(s)).(*counterPage)
+	if found {
 		*page = *stored
 	}
 	page[s%pageCounters] = n
@@ -70,7 +72,7 @@ func copyPageWith(cell state.Cell, t *state.Table, s state.Shard, n uint64) *cou
 // visitCounters calls fn for the counters of a page that are not zero.
 func (p *counterPage) visitCounters(row string, fn func(s state.Shard, n uint64)) {
 	if len(row) != 2 {
-		return
+		return // damaged: verify then misses the lanes' heads
 	}
 	first := state.Shard(binary.BigEndian.Uint16([]byte(row))) * pageCounters
 	for i, n := range p {
@@ -97,7 +99,8 @@ type laneRows struct {
 
 // openLane opens a lane in the layout that it has.
 func (t *txn) openLane(id laneID) laneRows {
-	if cell := t.openCell(id.from, stageLane, ""); cell.Count(tabLaneSent) > 0 {
+	cell := t.openCell(id.from, stageLane, "")
+	if cell.Count(tabLaneSent) > 0 {
 		return laneRows{cell, id.to, true}
 	}
 	return laneRows{t.openCell(id.from, stageLane, shardKey(id.to)), id.to, false}
@@ -193,7 +196,8 @@ func (r laneRows) unackedMessages(yield func(uint64, *laneRow) bool) {
 // visitLanes calls fn for each lane that a shard has sent on, in the order of the receivers. fn must only read.
 func (t *txn) visitLanes(from state.Shard, fn func(laneRows)) {
 	t.store.Cells(from, stageLane, func(key string, cell state.Cell) bool {
-		if to, ok := parseShardKey(key); ok {
+		to, isLegacy := parseShardKey(key)
+		if isLegacy {
 			fn(laneRows{cell, to, false})
 			return true
 		}
@@ -220,7 +224,7 @@ type inboxRows struct {
 func (t *txn) editInbox(id laneID) inboxRows {
 	cell := t.openCell(id.to, stageInbox, "")
 	switch {
-	case cell.Count(tabInboxApplied) > 0:
+	case cell.Count(tabInboxApplied) > 0: // packed already
 	case t.level >= feature.PackedLanes:
 		t.packLegacyInbox(id.to, cell)
 	default:

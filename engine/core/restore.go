@@ -37,7 +37,8 @@ func (c Causes) LaneApplied(from, to state.Shard) (applied uint64) {
 }
 
 // lookAtEnd calls fn with the cell that has a shard's end of its lane to or from another.
-func (c Causes) lookAtEnd(own, other state.Shard, stage state.StageID, pages *state.Table, fn func(cell state.Cell, packed bool)) {
+func (c Causes) lookAtEnd(own, other state.Shard, stage state.StageID, pages *state.Table,
+	fn func(cell state.Cell, packed bool)) {
 	id, packed := state.CellID{Shard: own, Stage: stage}, false
 	c.txn.store.Look(id, func(cell state.Cell) { packed = cell.Count(pages) > 0 })
 	if !packed {

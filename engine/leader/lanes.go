@@ -168,7 +168,8 @@ func (l *Lanes) cutBatch(n *lane, now state.Time) *core.Lane {
 				batch.Level = l.level
 			}
 		}
-		batch.Messages, batch.Bytes, m.sentAt = append(batch.Messages, *m.message), bytes, now
+		batch.Messages, batch.Bytes = append(batch.Messages, *m.message), bytes
+		m.sentAt = now
 		if m.dated != nil && m.dated.sentAt == 0 {
 			m.dated.sentAt = now
 		}

@@ -99,7 +99,7 @@ func (p *Proposer) QueueLane(l *core.Lane) bool {
 	}
 	p.intake.merge.raiseLimit(l.Reached)
 	p.pace.followGroup(l.Reached)
-	return p.lanes.pushBack(l, p.laneBytes(l), p.limits.QueueBytes)
+	return p.lanes.pushBack(l, p.measureLane(l), p.limits.QueueBytes)
 }
 
 // QueueControl queues a control.
@@ -283,7 +283,7 @@ func (p *Proposer) RequeueEntry(e *core.Entry) {
 			p.laneAcks = append(p.laneAcks, *it.LaneAck)
 		case it.Lane != nil:
 			if !p.away[state.Shard(it.Lane.To)] {
-				p.lanes.pushFront(it.Lane, p.laneBytes(it.Lane))
+				p.lanes.pushFront(it.Lane, p.measureLane(it.Lane))
 			}
 		case it.Command != nil:
 			p.commands.pushFront(waitingCommand{command: it.Command, refuse: func(error) {}}, p.itemBytes(it.Command))
@@ -335,8 +335,8 @@ func (p *Proposer) itemBytes(v state.Visitable) int {
 	return recordOverhead + p.codec.Size(uint8(p.level), v)
 }
 
-// laneBytes measures only messages from another node. That is cheap, because their payloads are bytes.
-func (p *Proposer) laneBytes(l *core.Lane) int {
+// measureLane measures only messages from another node. That is cheap, because their payloads are bytes.
+func (p *Proposer) measureLane(l *core.Lane) int {
 	if l.Bytes > 0 {
 		return l.Bytes
 	}

@@ -72,7 +72,8 @@ func (ix *indexer) beginSummary() {
 // summarizeShelves changes nothing for a call that only reserves, which therefore does not store the accounts.
 func (a *Accounts) summarizeShelves(shelves []*shelf) {
 	for _, sh := range shelves {
-		switch now, before := sh.row.changedAt(), sh.before.changedAt(); {
+		now, before := sh.row.changedAt(), sh.before.changedAt()
+		switch {
 		case sh.stored == nil || now < before:
 			a.ListEdition, a.ListChanged = a.ListEdition+1, 0
 		case now > before:

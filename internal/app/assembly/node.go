@@ -180,10 +180,10 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 		ID: cfg.ID, Dir: cfg.Dir, Cluster: cfg.Cluster, Version: cfg.Version, Warnings: cfg.Warnings,
 		TLSFiles: cfg.TLSFiles, FileChecks: cfg.FileChecks, MemoryLimit: cfg.MemoryLimit,
 		Peer: cfg.Peer, Listener: cfg.Listener, Advertise: cfg.Advertise, Join: cfg.Join, PeerTLS: cfg.PeerTLS, HTTP: cfg.HTTP,
-		Shards: cfg.Shards, Groups: cfg.Groups, Lateness: cfg.Lateness, MaxRequests: cfg.MaxRequests,
+		Shards: cfg.Shards, Groups: cfg.Groups, DedicatesOrderGroup: cfg.DedicatesOrderGroup,
+		Lateness: cfg.Lateness, MaxRequests: cfg.MaxRequests,
 		ReplicationFactor: cfg.ReplicationFactor, Zone: cfg.Zone, CopyRate: cfg.CopyRate, HealAfter: cfg.HealAfter,
-		DedicatesOrderGroup: cfg.DedicatesOrderGroup,
-		Durability:          cfg.Durability, Clock: cfg.Clock, Delivery: cfg.Delivery, OnGap: cfg.OnGap, HotMemory: cfg.HotMemory, SnapshotBytes: cfg.SnapshotBytes,
+		Durability: cfg.Durability, Clock: cfg.Clock, Delivery: cfg.Delivery, OnGap: cfg.OnGap, HotMemory: cfg.HotMemory, SnapshotBytes: cfg.SnapshotBytes,
 		IndexMemory: cfg.IndexMemory, Fingerprint: pseudonyms.Fingerprint(), PhoneRegion: cfg.PhoneRegion, Plan: cfg.Plan, Topics: cfg.Topics, Starts: cfg.Starts, Codec: codec.New(), Fields: wire.ShownFields,
 		OpenStore: func(o node.StoreOptions) (group.Store, error) {
 			s, err := pebblestate.Open(cfg.storeOptions(o))

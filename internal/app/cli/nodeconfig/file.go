@@ -80,8 +80,7 @@ func (f *File) NodeConfig(dir *assembly.DataDir, httpAddr string, log *slog.Logg
 		Peer: c.Node.Peer, Advertise: c.Node.Advertise, Join: c.Cluster.Join, HTTP: AdvertisedAddr(httpAddr, c.Node.AdvertisedPeer()),
 		Shards: c.Cluster.Shards, Groups: c.Cluster.Groups, Lateness: c.Kafka.Lateness,
 		ReplicationFactor: c.Cluster.Factor(), Zone: c.Node.Zone, CopyRate: c.Limits.CopyRate, HealAfter: c.Cluster.HealAfter,
-		DedicatesOrderGroup: c.Cluster.OrderGroup == "dedicated",
-		Durability:          c.Cluster.Durability, Clock: c.Cluster.Clock,
+		Durability: c.Cluster.Durability, Clock: c.Cluster.Clock, DedicatesOrderGroup: c.Cluster.OrderGroup == "dedicated",
 		HotMemory: c.Limits.HotMemory, IndexMemory: cmp.Or(c.Limits.IndexMemory, -1), SnapshotBytes: c.Limits.Log, MaxRecord: int(c.Limits.Record), Log: log,
 	}
 	if t := c.Peer.TLS; t != nil {
