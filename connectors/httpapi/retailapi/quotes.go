@@ -58,6 +58,8 @@ func (a *quoteAPI) quoteOrder(ctx context.Context, in *quoteInput) (*route.RawRe
 			return nil, problem.Of("quote", err)
 		}
 	}
+	// The read begins after the reservation is read, so the stock has its holds. The answers below only name the keys to
+	// ask next, and promise nothing about their state.
 	ctx = connectors.BeginRead(ctx)
 	for { // each turn answers all that is missing, and takes the order one step further
 		answer, index, err := backend.Query[order.QuoteAnswer](ctx, a.Stages, "allocation", "quote", placed.Lines[0].SKU, q, in.Consistency)
