@@ -18,9 +18,9 @@ type warmer struct {
 	dispatcher *dispatcher
 	router     *router
 
-	cache cellCache // nil if the store has none
-	cells []state.CellID
-	name  func(*operators.OutPort, string) // nameTarget, which would be allocated for each use
+	cache    cellCache // nil if the store has none
+	cells    []state.CellID
+	onTarget func(*operators.OutPort, string) // addTargetCells, which would be allocated for each use
 
 	input      *topology.Input // of the last event
 	stage      *topology.Stage // of that input
@@ -31,7 +31,8 @@ type warmer struct {
 type cellCache interface{ Warm([]state.CellID) }
 
 // forecaster is an operator that can tell from an outside event to which keys it will probably send messages.
-// The event is unchecked. A wrong forecast costs only time.
+// A wrong forecast costs only time. The event is unchecked and the call is no part of an operator call, so
+// like an input's key function it must return for every event: a panic would not become a dead letter.
 type forecaster interface {
 	ForecastKeys(event state.Visitable, name func(out *operators.OutPort, key string))
 }
@@ -45,7 +46,7 @@ const (
 func newWarmer(t *txn, d *dispatcher) *warmer {
 	w := &warmer{txn: t, dispatcher: d, router: d.router}
 	w.cache, _ = t.store.(cellCache)
-	w.name = w.nameTarget
+	w.onTarget = w.addTargetCells
 	return w
 }
 
@@ -59,7 +60,7 @@ func (w *warmer) warmEvents(events []operators.Event) {
 		prefetch.Text(events[i].ID) // the other strings of a record follow it
 	}
 	for i := range min(len(events), warmedEvents) {
-		w.nameCells(&events[i])
+		w.addEventCells(&events[i])
 	}
 	w.cache.Warm(w.cells)
 	clear(w.cells)
@@ -79,7 +80,8 @@ func (w *warmer) findForecaster(e *operators.Event) bool {
 	return w.forecaster != nil
 }
 
-func (w *warmer) nameCells(e *operators.Event) {
+// addEventCells lists an event's own cell and those that its operator forecasts.
+func (w *warmer) addEventCells(e *operators.Event) {
 	if !w.findForecaster(e) {
 		return
 	}
@@ -88,17 +90,12 @@ func (w *warmer) nameCells(e *operators.Event) {
 		return
 	}
 	w.cells = append(w.cells, state.CellID{Shard: w.cfg.shardOf(r.key, r.input.Together), Stage: w.stage.ID, Key: r.key})
-	w.askForecaster(r.value)
+	w.forecaster.ForecastKeys(r.value, w.onTarget)
 }
 
-// askForecaster ignores a panic, which must not stop the replica. The event's own call decides whether it fails.
-func (w *warmer) askForecaster(event state.Visitable) {
-	defer func() { _ = recover() }()
-	w.forecaster.ForecastKeys(event, w.name)
-}
-
-func (w *warmer) nameTarget(out *operators.OutPort, key string) {
+func (w *warmer) addTargetCells(out *operators.OutPort, key string) {
 	for _, to := range w.router.routeOf(out).targets {
-		w.cells = append(w.cells, state.CellID{Shard: w.cfg.shardOf(key, to.stage.Together), Stage: to.stage.ID, Key: key})
+		shard := w.cfg.shardOf(key, to.stage.Together)
+		w.cells = append(w.cells, state.CellID{Shard: shard, Stage: to.stage.ID, Key: key})
 	}
 }

@@ -12,6 +12,7 @@ import (
 const forecastLines = 4
 
 // ForecastKeys names the SKUs and the buyer of a new order, whose rows the engine loads into the processor's cache.
+// The order is not validated yet, and none may cause a panic.
 func (o *Allocation) ForecastKeys(e state.Visitable, name func(out *operators.OutPort, key string)) {
 	placed, ok := e.(*event.OrderPlaced)
 	if !ok {
