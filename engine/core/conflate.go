@@ -152,7 +152,8 @@ func (c *conflater) keepLatest(from state.CellID, r *operators.Record) {
 	if last > c.flushed && !c.isLeaving(c.queue[last-1].round) {
 		round = c.queue[last-1].round
 	}
-	c.queue = append(c.queue, queuedRecord{uint64(from.Shard), uint64(from.Stage), from.Key, round, r.Number, r, false})
+	c.queue = append(c.queue, queuedRecord{shard: uint64(from.Shard), stage: uint64(from.Stage), key: from.Key,
+		round: round, number: r.Number, record: r})
 	c.indexRecord(last)
 	if last-c.flushed >= maxQueuedRecords {
 		c.due = min(c.due, c.logTime)
@@ -212,7 +213,8 @@ func (c *conflater) indexRecord(at int) {
 	if before, isQueued := c.latest[key]; isQueued {
 		c.queue[before].isReplaced = true
 	}
-	c.latest[key], c.queue[at].isReplaced = at, false
+	c.latest[key] = at
+	c.queue[at].isReplaced = false
 }
 
 // flushRecords moves the records that have waited longest to the outbox, by shard, port and key.

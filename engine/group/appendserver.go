@@ -44,14 +44,15 @@ func (t *transport) serveAppends(c *appendConn) error {
 //
 // Raft stores entries only after it has checked the request's term and previous entry, so its response is
 // certain by then. It handles no vote before it has noted the new end of the log. The write never
-// blocks, since the leader has read the response before.
+// blocks, since the leader has read the previous response.
 func (t *transport) acknowledgeEarly(stored []*raft.Log) {
 	in := t.incoming.Load()
 	if in == nil {
 		return
 	}
 	entries := in.request.Entries
-	if len(entries) == 0 || entries[len(entries)-1] != stored[len(stored)-1] { // by identity: another request may have the same indexes
+	// Pointers are compared, because another request may have entries with the same indexes.
+	if len(entries) == 0 || entries[len(entries)-1] != stored[len(stored)-1] {
 		return
 	}
 	in.acknowledged = true

@@ -107,7 +107,8 @@ func TestFollowersAcknowledgeReadAndLeadDuringBatch(t *testing.T) {
 	}
 	c.addMany("c", 3)
 	c.kill(c.leader().node)
-	answer, _, err := c.leader().QueryKey(ctx, countertest.Stage, countertest.Query, "c", &countertest.Question{}, connectors.Linearizable)
+	answer, _, err := c.leader().QueryKey(ctx, countertest.Stage, countertest.Query, "c",
+		&countertest.Question{}, connectors.Linearizable)
 	if err != nil || answer.(*countertest.Total).Sum != 3 {
 		t.Errorf("the new leader has c = %v, %v; want 3", answer, err)
 	}

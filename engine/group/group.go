@@ -67,10 +67,11 @@ func assembleGroup(cfg *Config) *Group {
 		snapshotter: g.snapshotter, backups: g.backups, spool: g.spool, scrubLock: &g.scrubber.mu}
 	g.watchdog = &watchdog{cfg: cfg, failure: f, storage: g.storage, consensus: g.consensus}
 	g.failover = &failover{cfg: cfg, failure: f, consensus: g.consensus}
-	batches := &batcher{every: cfg.applyEvery, applied: g.replica.applied, following: g.consensus.isFollower, committed: g.consensus.CommitIndex}
+	batches := &batcher{every: cfg.applyEvery, applied: g.replica.applied,
+		following: g.consensus.isFollower, committed: g.consensus.CommitIndex}
 	g.consensus.noteEntries = batches.noteEntries
-	g.fsm = &fsm{cfg: cfg, failure: f, storage: g.storage, replica: g.replica, configuration: g.configuration, batcher: batches,
-		lead: g.leadLoop, snapshotter: g.snapshotter, replies: replies}
+	g.fsm = &fsm{cfg: cfg, failure: f, storage: g.storage, replica: g.replica, configuration: g.configuration,
+		batcher: batches, lead: g.leadLoop, snapshotter: g.snapshotter, replies: replies}
 	return g
 }
 

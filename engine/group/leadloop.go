@@ -101,7 +101,8 @@ func (lp *leadLoop) beginLeadership(term uint64, clock clock) (*leadership, erro
 	}
 	l := &leadership{
 		cfg: lp.cfg, failure: lp.failure, replica: lp.replica, raft: lp.consensus.raft, entryWanted: &lp.entryWanted, readOnlyWanted: &lp.readOnly,
-		term: term, clock: clock, inbox: newInbox(), sink: newSinkWorker(lp.cfg, sink), futures: make(chan raft.ApplyFuture, maxFutures),
+		term: term, clock: clock, inbox: newInbox(), sink: newSinkWorker(lp.cfg, sink),
+		futures: make(chan raft.ApplyFuture, maxFutures),
 	}
 	_, err = lp.replica.readState(func(c *core.Core, _ Store) {
 		start := leader.ReadStart(c) // may read the outbox from disk

@@ -176,7 +176,8 @@ func (p *pipeline) isSpareFor(index uint64) bool {
 			continue
 		}
 		voters++
-		if s.ID < p.follower && slices.ContainsFunc(pipelines, func(o *pipeline) bool { return o.follower == s.ID && o.matched.Load() >= index }) {
+		hasEntry := func(o *pipeline) bool { return o.follower == s.ID && o.matched.Load() >= index }
+		if s.ID < p.follower && slices.ContainsFunc(pipelines, hasEntry) {
 			have++
 		}
 	}

@@ -95,5 +95,6 @@ func (s *segmentFS) OpenWriter(dir, name string) (types.WritableFile, error) {
 		return nil, err
 	}
 	s.file = file
-	return &recoveredFile{WritableFile: &zeroingFile{WritableFile: file, size: s.zeroUntil}, ahead: readAhead{file: file}}, nil
+	zeroing := &zeroingFile{WritableFile: file, size: s.zeroUntil}
+	return &recoveredFile{WritableFile: zeroing, ahead: readAhead{file: file}}, nil
 }

@@ -16,7 +16,8 @@ func syncData(f *os.File) error {
 	}
 	var fault error
 	err = conn.Control(func(fd uintptr) {
-		for fault = syscall.EINTR; errors.Is(fault, syscall.EINTR); {
+		fault = syscall.Fdatasync(int(fd))
+		for errors.Is(fault, syscall.EINTR) {
 			fault = syscall.Fdatasync(int(fd))
 		}
 	})

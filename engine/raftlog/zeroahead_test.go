@@ -23,7 +23,8 @@ func TestZerosGoAheadOfSmallAppends(t *testing.T) {
 		}
 		end += step.bytes
 		if len(file.data) != step.fileSize || bytes.Count(file.data[:end], []byte{1}) != end || !allZero(file.data[end:]) {
-			t.Fatalf("after %d bytes, the file has %d; want those and then zeros, %d in all", end, len(file.data), step.fileSize)
+			t.Fatalf("after %d bytes, the file has %d; want those and then zeros, %d in all",
+				end, len(file.data), step.fileSize)
 		}
 	}
 }
@@ -36,14 +37,16 @@ func TestZerosNeverCostARecord(t *testing.T) {
 		var leftFS *memFS
 		var leftMeta *memMeta
 		accesses := -1 // until the power fails
-		l := open(t, Options{Dir: "d", FS: fs, Meta: meta, Boot: someBoot, SegmentBytes: 4 * zeroBytes, Fault: func(op Op, _ string) error {
+		cutPower := func(op Op, _ string) error {
 			if op == OpWrite || op == OpSync {
-				if accesses--; accesses == 0 {
+				accesses--
+				if accesses == 0 {
 					leftFS, leftMeta = fs.clone(torn, rnd), meta.clone()
 				}
 			}
 			return nil
-		}})
+		}
+		l := open(t, Options{Dir: "d", FS: fs, Meta: meta, Boot: someBoot, SegmentBytes: 4 * zeroBytes, Fault: cutPower})
 		checkEntries(t, l, 1, last)
 		_, last, _ = l.Bounds()
 		for accesses = 1 + rnd.IntN(12); ; last++ {

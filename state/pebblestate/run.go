@@ -60,8 +60,8 @@ func newRun(c *cut, slicer *slicer) *run {
 				shards[shard] = append(shards[shard], spanOffset(i)<<32|spanOffset(at))
 				size += r.size() - headerBytes
 			}
-			if size := r.size(); size < usualBytes && len(r) > scanLeadBytes { // the next header would be a miss
-				r[scanLeadBytes:].warm(size)
+			if r.size() < usualBytes && len(r) > scanLeadBytes { // the next header would be a miss
+				r[scanLeadBytes:].warm(r.size())
 			}
 			at += r.size()
 			slicer.countStep()

@@ -43,7 +43,8 @@ func (s *Store) Warm(ids []state.CellID) {
 			row.WarmStep(n)
 		}
 	}
-	w.hashes, w.cells, w.slots, w.rows = w.hashes[:0], resetList(w.cells), resetList(w.slots), resetList(w.rows)
+	w.hashes = w.hashes[:0]
+	w.cells, w.slots, w.rows = resetList(w.cells), resetList(w.slots), resetList(w.rows)
 }
 
 // findColdCells lists the open cells that have left the cache. For a closed or new cell it loads the index entry.
@@ -69,7 +70,8 @@ func (s *Store) findColdCells(ids []state.CellID) {
 			s.index.warmEntry(hash)
 		} else if s.counts.uses-c.lastUse > coldUses {
 			prefetch.Text(c.id.Key)
-			c.lastUse, w.cells = s.counts.uses, append(w.cells, c)
+			w.cells = append(w.cells, c)
+			c.lastUse = s.counts.uses // so that its rows are not loaded again, here or by [cell.touchRows]
 		}
 	}
 }

@@ -29,14 +29,16 @@ func TestWarmLoadsOnlyOpenColdCells(t *testing.T) {
 	s.Cell(open).Set(testTables[0], "", row, 0)
 	ids := []state.CellID{absent, open, closed, open}
 
-	if s.Warm(ids); row.steps != nil {
+	s.Warm(ids)
+	if row.steps != nil {
 		t.Errorf("steps of a cell in use = %v; want none", row.steps)
 	}
 	for range coldUses + 1 {
 		s.Cell(state.CellID{Key: "other"})
 	}
 	before := s.counts
-	if s.Warm(ids); !slices.Equal(row.steps, []int{1, 2, 3}) {
+	s.Warm(ids)
+	if !slices.Equal(row.steps, []int{1, 2, 3}) {
 		t.Errorf("steps of a cold cell that is named twice = %v; want [1 2 3]", row.steps)
 	}
 	if s.counts != before || s.cells.findCell(hashCell(closed), closed) != nil {
