@@ -44,7 +44,7 @@ const (
 
 // rankCandidates sorts service before marketing, then by priority, then in the policy's order.
 func (tx *txn) rankCandidates() {
-	tx.checkedCaps, tx.reachedCaps = 0, 0
+	tx.checkedCaps, tx.reachedCaps, tx.standing = 0, 0, standing{}
 	if tx.level >= feature.ResponseModels {
 		tx.collectFeatures()
 	}

@@ -11,22 +11,35 @@ import (
 	"anabranch.dev/state"
 )
 
+// standing caches the checks that are the same for all candidates of a trigger.
+type standing struct {
+	isKnown    bool
+	isOptedOut bool
+	isAwake    bool // the customer is known to be outside quiet hours
+}
+
 // checkEligibility returns why a candidate must be suppressed, and by which cap or hold-out, or "". Open
 // cases, consent and hold-outs restrict marketing, quiet hours restrict messages to the customer, and
 // caps whatever they count. It only reads.
 func (tx *txn) checkEligibility(c *candidate) (reason, limit string) {
+	if !tx.standing.isKnown {
+		tx.standing = standing{isKnown: true, isOptedOut: tx.currentConsents().OptedOut()}
+	}
 	if c.rule.Purpose == event.PurposeMarketing {
 		switch {
 		case len(tx.profile.Cases) > 0:
 			return ReasonOpenCase, ""
-		case tx.currentConsents().OptedOut():
+		case tx.standing.isOptedOut:
 			return ReasonOptedOut, ""
 		case !tx.hasConsent(c):
 			return ReasonConsent, ""
 		}
 	}
-	if c.rule.To == event.ToCustomer && tx.quietTimeLeft() > 0 {
-		return ReasonQuiet, ""
+	if c.rule.To == event.ToCustomer && !tx.standing.isAwake {
+		if tx.quietTimeLeft() > 0 {
+			return ReasonQuiet, ""
+		}
+		tx.standing.isAwake = true
 	}
 	if limit := tx.reachedCap(c.rule); limit != "" {
 		return ReasonCap, limit

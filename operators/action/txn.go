@@ -52,6 +52,7 @@ type txn struct {
 	sizes      keptSizes
 	features   featureList
 
+	standing                 standing
 	checkedCaps, reachedCaps uint64 // a bit for each cap, which is counted once for all candidates
 
 	stockRequest event.StockRequested // reused by readStock
