@@ -7,8 +7,8 @@ import (
 )
 
 // batcher has a busy follower apply its committed entries in batches. An entry that is applied alone
-// finds the caches cold and costs a wake-up, so it takes twice the CPU time. It also takes that time just
-// when a leader on the same machine needs it.
+// finds the caches cold and costs a wake-up, and it takes a processor just when a leader on the same
+// machine needs one to commit the next entry.
 //
 // The apply goroutine simply waits before a batch, while Raft goes on storing and acknowledging entries
 // and queues the committed ones. The wait ends as soon as anything needs one of them.
@@ -24,8 +24,9 @@ type batcher struct {
 }
 
 const (
-	// applyEvery is the longest that a follower keeps a committed entry waiting.
-	applyEvery = 20 * time.Millisecond
+	// applyEvery is the longest that a follower keeps a committed entry waiting. Larger batches would save
+	// a little more CPU time, but keep a processor from a leader for a millisecond, which shows in the p99.
+	applyEvery = 5 * time.Millisecond
 	// maxUnapplied is half of Raft's queue. With a full queue, Raft would acknowledge no more entries.
 	maxUnapplied = 64
 )
