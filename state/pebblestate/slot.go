@@ -28,7 +28,7 @@ type slot struct {
 	next     *slot        // in its bucket
 }
 
-// version is a state of a row.
+// version is a state of a row. [slot.writeVersion] copies it field by field.
 type version struct {
 	value   state.Visitable // nil: there is no such row
 	expires state.Time
