@@ -134,9 +134,10 @@ func (c *crowd) sendActions(r *rand.Rand, now state.Time, emit func(sim.Input), 
 		}
 	}
 	for ; c.erased < erasedPersons && (c.left == 0 || r.IntN(15) == 0); c.erased++ {
-		// After a split, the first request leaves the phone number as another customer's. So the number gets its own.
+		// After a split, the first request leaves the phone number and its devices as another customer's. So these get
+		// their own. It must name the devices, because an erasure does not follow a link that is dated after it.
 		all, delay := listIdentifiers(c.erased), randomDelay(r)
-		for _, named := range [][]event.Identifier{all, all[1:2]} {
+		for _, named := range [][]event.Identifier{all, all[1:]} {
 			c.sendEvent(emit, retail.TopicIdentities, "subject.erased", now, &event.SubjectErased{Identifiers: named}, delay)
 		}
 	}
