@@ -91,20 +91,19 @@ func (tx *txn) findQuietEnd() (wait, jitter state.Time) {
 	}
 	wait = state.Time((until-minute+day)%day) * state.Minute
 	if tx.level >= feature.DeferredOffers {
-		wait = tx.allowForClockChange(wait, until)
+		wait = allowForClockChange(&tx.zones, tx.timeZone(), tx.now, wait, until)
 	}
 	return wait, tx.now % min(state.Hour, awake)
 }
 
 // allowForClockChange corrects the wait for a local minute of the day, if daylight saving time begins or ends meanwhile.
 // It keeps the wait if the clocks skip that minute.
-func (tx *txn) allowForClockChange(wait state.Time, until int64) state.Time {
+func allowForClockChange(zones *reference.TimeZones, zone string, now, wait state.Time, until int64) state.Time {
 	const day = 24 * 60
-	zone := tx.timeZone()
-	_, reached := tx.zones.LocalTime(zone, tx.now+wait)
+	_, reached := zones.LocalTime(zone, now+wait)
 	shift := (reached-until+day+day/2)%day - day/2
 	corrected := wait - state.Time(shift)*state.Minute
-	_, reached = tx.zones.LocalTime(zone, tx.now+corrected)
+	_, reached = zones.LocalTime(zone, now+corrected)
 	if reached != until || corrected <= 0 {
 		return wait
 	}

@@ -214,18 +214,6 @@ type ValueTerms struct {
 // were chosen, and as many that were only looked at.
 const MaxInterests = 64
 
-// The sources of the facts that are derived from a person's beacon pings or clicks.
-const (
-	SourceVisit   = "visit"
-	SourceSession = "trail"
-)
-
-// HasSharedID reports whether facts of other people can have the same source and id. The id of a visit or session is
-// its place and time.
-func (f *Fact) HasSharedID() bool {
-	return f.ID == "" || f.Source == SourceVisit || f.Source == SourceSession
-}
-
 // CustomerProfile is the customer profile that actions are decided from.
 type CustomerProfile struct {
 	Customer  string        `v:"customer"`

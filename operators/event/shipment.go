@@ -16,6 +16,18 @@ const FactShipped = "order.shipped"
 // SourceAllocation is the source of the facts that an order reports about its lines.
 const SourceAllocation = "allocation"
 
+// The sources of the facts that are derived from a person's beacon pings or clicks.
+const (
+	SourceVisit   = "visit"
+	SourceSession = "trail"
+)
+
+// HasSharedID reports whether facts of other people can have the same source and id. The id of a visit or session is
+// its place and time.
+func (f *Fact) HasSharedID() bool {
+	return f.ID == "" || f.Source == SourceVisit || f.Source == SourceSession
+}
+
 // IsJoined reports whether f stands for the facts that [Fact.Lines] yields.
 func (f *Fact) IsJoined() bool {
 	return f.Kind == FactShipped && f.Source == SourceAllocation && f.SKU == "" && len(f.Items) > 0

@@ -102,7 +102,7 @@ func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*D
 	}
 	a := o.decisionLog.explainDecision(r, found, order.Head)
 	if q.WhyNot != "" {
-		a.WhyNot = o.explainLoss(r, a, q.WhyNot)
+		a.WhyNot = explainLoss(o, r, a, q.WhyNot)
 	}
 	return a, nil
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // explainLoss answers for any location. An explanation lists only the places that were priced, which in a large chain are few.
-func (o *Allocation) explainLoss(r operators.Reader, d *DecisionState, location string) *explanation.WhyNot {
+func explainLoss(o *Allocation, r operators.Reader, d *DecisionState, location string) *explanation.WhyNot {
 	a := &explanation.WhyNot{Location: location}
 	for _, line := range d.Lines { // a large split has more places than an explanation lists
 		if slices.ContainsFunc(line.Parts, func(p event.Part) bool { return p.Location == location }) {
