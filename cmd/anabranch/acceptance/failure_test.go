@@ -26,6 +26,8 @@ func failed(t *testing.T, p *process.Process, want string) {
 	for line := range strings.Lines(p.Stderr()) {
 		// Warnings depend on timing: the broker may feel a full disk first, and a busy machine makes an entry slow.
 		isWarning := strings.Contains(line, "warn: inputs wait for kafka") || strings.Contains(line, "warn: entry was slow")
+		// If the broker fails during a transaction, the node can't finish it.
+		isWarning = isWarning || strings.Contains(line, "warn: stopped with work in flight; group 0; entries 0; sending true")
 		isOfDisk := strings.Contains(line, "alarm; code disk_f") || strings.Contains(line, "warn: the disk has rejected a write")
 		if line = strings.TrimSpace(line); line != "" && !isWarning && !isOfDisk {
 			lines = append(lines, line)
