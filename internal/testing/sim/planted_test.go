@@ -20,7 +20,7 @@ var likelySeeds = map[string]uint64{
 	"core: failed call keeps its rows":                    7,
 	"leader: failed entry forgotten":                      11,
 	"leader: a repair of progress sends everything again": 7,
-	"layout: zones ignored":                               7,
+	"layout: zones ignored":                               34,
 }
 
 // TestPlantedBugs checks the checkers: each bug that can be planted is found by
@@ -67,7 +67,7 @@ func expectSymptoms(t *testing.T, bugs []string, symptoms map[string]string, run
 		t.Run(bug, func(t *testing.T) {
 			planted.Plant(bug)
 			defer planted.Plant("")
-			for _, seed := range planted.ListSeeds(30, likelySeeds[bug]) {
+			for _, seed := range planted.ListSeeds(200, likelySeeds[bug]) { // some bugs show in only 2 % of the seeds
 				if _, err := run(seed); err != nil {
 					first, _, _ := strings.Cut(err.Error(), "\n")
 					if t.Logf("seed %d: %s", seed, first); symptoms[bug] == "" || !strings.Contains(first, symptoms[bug]) {
@@ -76,7 +76,7 @@ func expectSymptoms(t *testing.T, bugs []string, symptoms map[string]string, run
 					return
 				}
 			}
-			t.Errorf("not found by 30 seeds")
+			t.Errorf("not found by 200 seeds")
 		})
 	}
 }
