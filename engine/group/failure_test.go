@@ -3,10 +3,13 @@ package group
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
+
+	"github.com/hashicorp/raft"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/raftlog"
@@ -33,6 +36,11 @@ func TestFailedDiskIsDamage(t *testing.T) {
 			c.addMany("b", 5)
 			if op == raftlog.OpCommit { // a new term is saved
 				other := c.members[3-f.node-c.leader().node]
+				eventually(t, "a heartbeat's response from the next leader", func() bool {
+					return slices.ContainsFunc(c.leader().consensus.responsiveVoters(), func(s raft.Server) bool {
+						return string(s.ID) == other.consensus.cfg.Replica
+					})
+				})
 				if err := c.leader().TransferLeadership(t.Context(), nodeName(other.node)); err != nil {
 					t.Fatal(err)
 				}

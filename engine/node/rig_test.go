@@ -136,8 +136,12 @@ func (r *running) kill() (dir string) {
 	}
 	eventually(r.t, "a moment without entries", func() bool {
 		before := commits()
-		dir = copyDir(r.t, r.cfg.Dir)
-		return commits() == before
+		dir = filepath.Join(r.t.TempDir(), "copy")
+		err := os.CopyFS(dir, os.DirFS(r.cfg.Dir))
+		if err != nil && !errors.Is(err, os.ErrNotExist) { // a file may be renamed during the copy
+			r.t.Fatal(err)
+		}
+		return err == nil && commits() == before
 	})
 	return dir
 }
