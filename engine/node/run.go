@@ -105,8 +105,10 @@ func (n *Node) startArchiver(ctx context.Context, reportExit func(error)) (stop 
 	running.Go(func() {
 		select {
 		case <-ctx.Done():
-			return
 		case <-n.gate.Opened():
+		}
+		if !n.gate.IsOpen() { // A member uploads its log even if it is stopped before this goroutine first runs.
+			return
 		}
 		if err := n.archiver.Run(ctx, n); err != nil {
 			reportExit(err)
