@@ -71,7 +71,8 @@ func (c *consensus) startRaft(machine raft.FSM, members *configuration, level fu
 		return err
 	}
 	c.transport = &transport{cfg: c.cfg, streams: c.streams, members: members, lastIndex: log.last.Load, level: level,
-		rank: c.electionRank, standsAgainstLeader: c.standsAgainstLeader}
+		rank: c.electionRank, standsAgainstLeader: c.standsAgainstLeader,
+		overlap: &overlap{log: log, applied: c.lastHandedToFSM}}
 	c.transport.startServing(conf.Logger)
 	log.beforeWrite = func(logs []*raft.Log) {
 		c.transport.sendEarly(logs, c.CommitIndex())
@@ -161,6 +162,14 @@ func (c *consensus) closeTransport() (err error) {
 // AppliedIndex returns the index up to which the log is applied here.
 func (c *consensus) AppliedIndex() uint64 {
 	return c.storage.logStore.skipNoops(c.applied.Load(), c.CommitIndex())
+}
+
+// lastHandedToFSM returns the last entry that Raft has passed on, singly or in a snapshot.
+func (c *consensus) lastHandedToFSM() uint64 {
+	if !c.started.Load() {
+		return c.storage.snapshotIndex()
+	}
+	return c.raft.AppliedIndex()
 }
 
 // IsReplaying reports whether committed entries that were in the log at the start are still to be applied.

@@ -25,6 +25,8 @@ type logStore struct {
 	running  atomic.Bool        // Raft's goroutines are running
 	keepFrom func() uint64      // first index that compaction must keep, 0 for none
 
+	snapshotIndex func() uint64 // of the newest snapshot; set before Raft starts
+
 	archiver   Archiver      // nil without an archive; set before Raft starts
 	neededFrom atomic.Uint64 // entries before it are kept only for the archiver
 
@@ -90,10 +92,23 @@ func (s *logStore) skipNoops(applied, commit uint64) uint64 {
 // GetLog implements raft.LogStore.
 func (s *logStore) GetLog(index uint64, l *raft.Log) error {
 	err := s.LogCache.GetLog(index, l)
-	if err == nil || errors.Is(err, raft.ErrLogNotFound) {
-		return err
+	switch {
+	case err == nil:
+		return nil
+	case !errors.Is(err, raft.ErrLogNotFound):
+		return s.reportFault(fmt.Errorf("log: read record %d: %w", index, err))
+	case s.wasDroppedForSnapshot(index):
+		*l = raft.Log{Index: index, Type: raft.LogNoop} // no leader has term 0, so Raft replaces the entry
+		return nil
 	}
-	return s.reportFault(fmt.Errorf("log: read record %d: %w", index, err))
+	return err
+}
+
+// wasDroppedForSnapshot reports whether an entry came after a snapshot that has replaced the whole log. Only a
+// former leader's uncommitted entries do. Raft still counts them, and would refuse their replacements for as
+// long as it can't read them.
+func (s *logStore) wasDroppedForSnapshot(index uint64) bool {
+	return s.log.FirstKept() == 0 && index <= s.last.Load() && index > s.snapshotIndex()
 }
 
 // reportFault stops the replica, and ends the calling goroutine if Raft would panic on the

@@ -112,7 +112,7 @@ func (d *storage) prepareLog(applied uint64) error {
 	if err != nil {
 		return err
 	}
-	d.logStore.archiver = d.cfg.Archiver
+	d.logStore.archiver, d.logStore.snapshotIndex = d.cfg.Archiver, d.snapshotIndex
 	trailing := countTrailing(d.cfg, last-first+1, d.log.TotalBytes())
 	d.logStore.neededFrom.Store(snapshot - min(snapshot, trailing))
 	return nil

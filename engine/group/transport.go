@@ -21,6 +21,7 @@ type transport struct {
 	cfg       *Config
 	streams   *streams
 	members   *configuration
+	overlap   followerLog
 	lastIndex func() uint64           // of this replica's log
 	level     func() uint64           // feature level in force
 	rank      func(except string) int // see [consensus.electionRank]
@@ -38,6 +39,12 @@ type transport struct {
 	mu        sync.Mutex    // guards what follows
 	pipelines []*pipeline   // ordered by follower; replaced, never written to
 	lagging   chan struct{} // closed and replaced when a replica with a shorter log stands for election
+}
+
+// followerLog is an [overlap].
+type followerLog interface {
+	trimRequest(q *raft.AppendEntriesRequest)
+	hasEntry(index, term uint64) bool
 }
 
 // rpcTimeout is how long another replica may take to answer.
@@ -62,6 +69,15 @@ func (t *transport) Consumer() <-chan raft.RPC { return t.rpcs }
 
 // dispatchRPC hands a request to Raft, unless the streams are cut.
 func (t *transport) dispatchRPC(rpc raft.RPC) {
+	switch q := rpc.Command.(type) {
+	case *raft.AppendEntriesRequest:
+		t.overlap.trimRequest(q)
+	case *raft.InstallSnapshotRequest:
+		if t.overlap.hasEntry(q.LastLogIndex, q.LastLogTerm) {
+			t.serving.Go(func() { t.skipSnapshot(rpc, q) })
+			return
+		}
+	}
 	select {
 	case t.rpcs <- rpc:
 	case <-t.streams.cut:

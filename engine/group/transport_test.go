@@ -23,7 +23,7 @@ func startTransports(t *testing.T, lastIndexes [3]uint64) (all [3]*transport) {
 		all[i] = &transport{
 			cfg: &Config{Replica: firstVoters[i], Timeout: longest, Log: slog.New(slog.DiscardHandler)}, streams: newStreams(layer), members: &configuration{},
 			lastIndex: func() uint64 { return lastIndexes[i] }, level: func() uint64 { return feature.AppendStreams }, rank: func(string) int { return 0 },
-			standsAgainstLeader: func() bool { return false },
+			standsAgainstLeader: func() bool { return false }, overlap: noOverlap{},
 		}
 		all[i].members.setIfNewer(1, initialConfiguration(firstVoters))
 		all[i].startServing(hclog.NewNullLogger())
@@ -31,6 +31,12 @@ func startTransports(t *testing.T, lastIndexes [3]uint64) (all [3]*transport) {
 	}
 	return all
 }
+
+// noOverlap is a follower that has none of the entries that it is sent.
+type noOverlap struct{}
+
+func (noOverlap) trimRequest(*raft.AppendEntriesRequest) {}
+func (noOverlap) hasEntry(_, _ uint64) bool              { return false }
 
 // answerRPC responds to the next request and returns it.
 func answerRPC(t *testing.T, at *transport, response any) any {

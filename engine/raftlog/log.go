@@ -221,6 +221,9 @@ func classifyOpenError(err error) error {
 // FirstIndex implements raft.LogStore.
 func (l *Log) FirstIndex() (uint64, error) { return l.wal.FirstIndex() }
 
+// FirstKept returns the first index, or 0 if the log is empty. Unlike FirstIndex, it takes no lock and can't fail.
+func (l *Log) FirstKept() uint64 { return l.first.Load() }
+
 // LastIndex implements raft.LogStore.
 func (l *Log) LastIndex() (uint64, error) { return l.wal.LastIndex() }
 

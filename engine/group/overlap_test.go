@@ -1,0 +1,146 @@
+package group
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hashicorp/raft"
+)
+
+// purgeLog takes a snapshot and deletes the log before it, as an erasure does.
+func (m *member) purgeLog() (snapshot uint64) {
+	m.t.Helper()
+	if err := m.TakeSnapshot(); err != nil {
+		m.t.Fatal(err)
+	}
+	snapshot = m.storage.snapshotIndex()
+	if err := m.storage.logStore.purgeBefore(snapshot); err != nil {
+		m.t.Fatal(err)
+	}
+	return snapshot
+}
+
+func (m *member) readEntry(index uint64) *raft.Log {
+	m.t.Helper()
+	entry := new(raft.Log)
+	if err := m.storage.logStore.GetLog(index, entry); err != nil {
+		m.t.Fatal(err)
+	}
+	return entry
+}
+
+func (m *member) newHeader() raft.RPCHeader { return newElectionRequest(m.replica()).RPCHeader }
+
+func TestFollowerAcceptsRepeatedEntriesThatItHasCompacted(t *testing.T) {
+	t.Parallel()
+	c := newTrio(t, nil)
+	c.addMany("a", 10)
+	c.expectSame("a", 10)
+	leader, follower := c.leader(), c.follower()
+	snapshot := follower.purgeLog()
+	c.add("after the snapshot", "a")
+	c.expectSame("a", 11)
+
+	for _, through := range []uint64{snapshot - 3, snapshot - 2, snapshot, snapshot + 1} {
+		previous := leader.readEntry(snapshot - 3)
+		request := &raft.AppendEntriesRequest{RPCHeader: leader.newHeader(), Term: leader.raft.CurrentTerm(),
+			PrevLogEntry: previous.Index, PrevLogTerm: previous.Term}
+		for index := previous.Index + 1; index <= through; index++ {
+			request.Entries = append(request.Entries, leader.readEntry(index))
+		}
+		var response raft.AppendEntriesResponse
+		err := leader.transport.AppendEntries("", follower.transport.LocalAddr(), request, &response)
+		if err != nil || !response.Success {
+			t.Errorf("entries %d to %d: %+v, %v; want success", previous.Index+1, through, response, err)
+		}
+	}
+	c.add("last", "a")
+	c.expectSame("a", 12)
+}
+
+// The follower's later entries may be a former leader's, which the request has not checked.
+func TestTrimmedRequestCommitsNothingBeyondItsEntries(t *testing.T) {
+	for _, through := range []uint64{4, 6, 9} {
+		request := appendRequest(2, 5, through)
+		request.LeaderCommitIndex = 20
+		trimAppliedEntries(request, 7)
+		if request.LeaderCommitIndex != through || len(request.Entries) != int(max(through, 7)-7) {
+			t.Errorf("entries 5 to %d: commits %d and keeps %d entries",
+				through, request.LeaderCommitIndex, len(request.Entries))
+		}
+	}
+}
+
+func TestFollowerSkipsSnapshotThatItsLogCovers(t *testing.T) {
+	t.Parallel()
+	c := newTrio(t, nil)
+	c.addMany("a", 10)
+	c.expectSame("a", 10)
+	leader, follower := c.leader(), c.follower()
+	snapshot := follower.purgeLog()
+	term := leader.raft.CurrentTerm()
+	send := func(term, index uint64) (success bool) {
+		const content = "not a snapshot" // installing it would fail
+		request := &raft.InstallSnapshotRequest{RPCHeader: leader.newHeader(), SnapshotVersion: 1, Term: term,
+			LastLogIndex: index, LastLogTerm: leader.readEntry(index).Term, Size: int64(len(content)),
+			Configuration: raft.EncodeConfiguration(initialConfiguration(firstVoters))}
+		var response raft.InstallSnapshotResponse
+		to := follower.transport.LocalAddr()
+		if err := leader.transport.InstallSnapshot("", to, request, &response, strings.NewReader(content)); err != nil {
+			t.Errorf("snapshot at %d: %v", index, err)
+		}
+		return response.Success
+	}
+	if !send(term, snapshot-3) || !send(term, snapshot) {
+		t.Error("a snapshot of applied entries is refused")
+	}
+	if send(term-1, snapshot) {
+		t.Error("a former leader's snapshot is accepted")
+	}
+	stored := follower.readEntry(snapshot)
+	nothingApplied := &overlap{log: follower.storage.logStore, applied: func() uint64 { return 0 }}
+	if !nothingApplied.hasEntry(stored.Index, stored.Term) || nothingApplied.hasEntry(stored.Index, stored.Term+1) {
+		t.Error("an entry that is not applied yet must count if, and only if, its term matches")
+	}
+	c.add("last", "a")
+	c.expectSame("a", 11)
+}
+
+func TestFormerLeaderWithLongerLogCatchesUpFromSnapshot(t *testing.T) {
+	t.Parallel()
+	c := newTrio(t, nil)
+	c.add("first", "a")
+	var former *member
+	const uncommitted = 200
+	eventually(t, "a leader with entries that no other replica has", func() bool {
+		former = c.leader()
+		others := []int{(former.node + 1) % 3, (former.node + 2) % 3}
+		for _, i := range others {
+			c.kill(i)
+		}
+		end := former.raft.LastIndex() + uncommitted
+		var last raft.Future
+		for range uncommitted {
+			last = former.raft.Barrier(0)
+		}
+		last.Error() // The leader gives up.
+		isLong := former.raft.LastIndex() >= end
+		if isLong {
+			c.kill(former.node)
+		}
+		for _, i := range others {
+			c.open(i)
+		}
+		return isLong
+	})
+	c.add("second", "a")
+	c.expectSame("a", 2)
+	for _, m := range c.members {
+		if m != former {
+			m.purgeLog()
+		}
+	}
+	c.open(former.node)
+	c.add("third", "a")
+	c.expectSame("a", 3)
+}
