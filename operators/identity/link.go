@@ -29,6 +29,22 @@ func (o *Operator) linkIdentifiers(c operators.Context, e *event.IdentityLinked)
 	return tx.finishCall()
 }
 
+// putHostFirst returns a link's identifiers with the smallest key first. That key will be their home. A new identifier
+// becomes the guest of its first partner with a smaller key, and as the guest of any other it would have to move again.
+func putHostFirst(ids []event.Identifier) []event.Identifier {
+	host, smallest := 0, event.IdentifierKey(ids[0])
+	for i := 1; i < len(ids); i++ {
+		key := event.IdentifierKey(ids[i])
+		if key < smallest {
+			host, smallest = i, key
+		}
+	}
+	if host == 0 {
+		return ids
+	}
+	return slices.Concat(ids[host:host+1], ids[:host], ids[host+1:])
+}
+
 // reportTimezone sends a link's time zone to the subject that a click with the same identifiers would have. isAdmitted
 // is false if this identifier ignores the link.
 func reportTimezone(tx *txn, e *event.IdentityLinked, isAdmitted bool) {

@@ -349,6 +349,9 @@ func (tx *txn) linkCooccurring(ids []event.Identifier, t state.Time, source, id 
 func (tx *txn) linkToAnchor(ids []event.Identifier, ev *event.LinkEvidence) {
 	anchor := Anchor(ids)
 	ev.Brand = findBrand(ids)
+	if tx.mayBeGuest && len(ids) > 2 && tx.c.Level() >= feature.PackedLanes {
+		ids = putHostFirst(ids)
+	}
 	tx.linkToWeaker(anchor, ids, ev)
 	if len(ids) < 3 || anchor.Type != typePhone || tx.c.Level() < feature.Subjects {
 		return
