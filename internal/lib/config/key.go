@@ -58,8 +58,8 @@ func (c *Config) bindClusterKeys() []key {
 		// Raft groups, each with its own shards and leader. Leaders spread over the nodes. Use one until the data or the
 		// load outgrow a machine, then regroup. See docs/operate/regrouping.md.
 		{"cluster.groups", numberVar(&cl.Groups, 1, 1, maxGroups), false},
-		// Whether a new cluster of several groups gives group 0 only orders and stock. The node that runs `cluster init`
-		// decides, and an existing cluster ignores it. See docs/operate/growing.md#dedicate-a-group-to-orders.
+		// Whether a new cluster of several groups gives group 0 only orders and stock. It must be the same on all
+		// nodes, and changes nothing in an existing cluster. See docs/operate/growing.md#dedicate-a-group-to-orders.
 		{"cluster.order_group", textVar(&cl.OrderGroup, "shared", oneOf("shared", "dedicated")), false},
 		// Replicas per group: a number, or `all`. It must be the same on all nodes. See docs/operate/growing.md.
 		{"cluster.replication_factor", textVar(&cl.ReplicationFactor, "all", checkFactor), false},

@@ -21,7 +21,7 @@ type Settings struct {
 	OnGap       string   `v:"on_gap"`
 	Lateness    int64    `v:"lateness"` // microseconds
 	Fingerprint string   `v:"fingerprint"`
-	Topics      []string `v:"topics"` // alias=name, sorted
+	Topics      []string `v:"topics"` // alias=name, sorted; see also dedicatedMark
 }
 
 // SettingsOf returns the settings of a configuration, in the form in which nodes compare them.
@@ -45,8 +45,26 @@ func SettingsOf(cfg *config.Config) Settings {
 			s.Topics = append(s.Topics, "start."+t.Alias+"="+start)
 		}
 	}
+	if cfg.DedicatesOrderGroup {
+		s.Topics = append(s.Topics, dedicatedMark)
+	}
 	slices.Sort(s.Topics)
 	return s
+}
+
+// dedicatedMark is listed among the topics, because the hello of a new node can't gain a field.
+const dedicatedMark = "cluster.order_group=dedicated"
+
+func (s *Settings) describeOrderGroup() string {
+	if slices.Contains(s.Topics, dedicatedMark) {
+		return "dedicated"
+	}
+	return "shared"
+}
+
+func (s *Settings) describeTopics() string {
+	topics := slices.DeleteFunc(slices.Clone(s.Topics), func(topic string) bool { return topic == dedicatedMark })
+	return strings.Join(topics, " ")
 }
 
 // ListDifferences describes each setting in which another node differs. The feature level is
@@ -61,12 +79,13 @@ func (s *Settings) ListDifferences(other *Settings) (differs []string) {
 	check("topology", s.Topology, other.Topology)
 	check("shards", s.Shards, other.Shards)
 	check("groups", s.Groups, other.Groups)
+	check("order_group", s.describeOrderGroup(), other.describeOrderGroup())
 	check("clock", s.Clock, other.Clock)
 	check("durability", s.Durability, other.Durability)
 	check("delivery", s.Delivery, other.Delivery)
 	check("on_gap", s.OnGap, other.OnGap)
 	check("lateness", time.Duration(s.Lateness)*time.Microsecond, time.Duration(other.Lateness)*time.Microsecond)
 	check("pseudonym key's fingerprint", s.Fingerprint, other.Fingerprint)
-	check("topics", strings.Join(s.Topics, " "), strings.Join(other.Topics, " "))
+	check("topics", s.describeTopics(), other.describeTopics())
 	return differs
 }

@@ -15,3 +15,15 @@ func TestPhoneRegionIsCompared(t *testing.T) {
 		t.Errorf("differences = %q; want the region named", d)
 	}
 }
+
+func TestOrderGroupIsCompared(t *testing.T) {
+	shared := SettingsOf(&config.Config{Plan: &topology.Plan{}})
+	dedicated := SettingsOf(&config.Config{Plan: &topology.Plan{}, DedicatesOrderGroup: true})
+	got := strings.Join(shared.ListDifferences(&dedicated), "; ")
+	if want := "order_group is dedicated, not shared"; got != want {
+		t.Errorf("differences = %q; want %q", got, want)
+	}
+	if len(shared.Topics) > 0 {
+		t.Errorf("the default adds %q to the topics, so a node of a released build would not fit", shared.Topics)
+	}
+}
