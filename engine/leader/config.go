@@ -50,7 +50,7 @@ type Limits struct {
 	OutboxRecords  int        // above it external input stops: 100,000
 	OutboxBytes    int64      // the same in bytes: 64 MiB
 	LaneMessages   int        // unacknowledged, with the events in flight; above it reading stops: 2,000
-	BatchRecords   int        // records per transaction: 2,000, under the replay clock 16,000
+	BatchRecords   int        // records per transaction: 4,000, under the replay clock 16,000
 	BatchBytes     int        // the same in stored bytes: 512 KiB at first, and up to 4 MiB
 	AckWithin      state.Time // how long Kafka's acknowledgement waits for another entry: 100 ms
 	IdleAfter      state.Time // time at its end after which a partition is idle: 5 s
@@ -89,7 +89,7 @@ func (l Limits) withDefaults() Limits {
 	l.OutboxRecords = cmp.Or(l.OutboxRecords, defaultOutboxRecords)
 	l.OutboxBytes = cmp.Or(l.OutboxBytes, 64<<20)
 	l.LaneMessages = cmp.Or(l.LaneMessages, defaultLaneMessages)
-	l.BatchRecords = cmp.Or(l.BatchRecords, 2_000)
+	l.BatchRecords = cmp.Or(l.BatchRecords, 4_000)
 	l.BatchBytes = cmp.Or(l.BatchBytes, 4<<20)
 	l.AckWithin = cmp.Or(l.AckWithin, 100*state.Millisecond)
 	l.IdleAfter = cmp.Or(l.IdleAfter, 5*state.Second)
