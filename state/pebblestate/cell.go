@@ -21,6 +21,9 @@ type cell struct {
 	unread  bool         // its tables have yet to be read from Pebble
 	queued  bool         // it is in Store.opened or in an eviction queue
 
+	isFollowed bool     // the last two followers were the same
+	follower   cellHint // the cell that was opened after this one; see [warmer.noteOpened]
+
 	s         *Store
 	pinned    uint64      // tick of the last entry that pinned it
 	directory address     // the record it was opened from, or 0

@@ -77,6 +77,7 @@ func (s *Store) endEntry(index uint64) {
 		}
 	}
 	s.resetBuffers()
+	s.warmer.isInUse, s.warmer.lastOpened = false, nil
 	s.tick++
 	s.dropCopies()
 	s.freeMemory()

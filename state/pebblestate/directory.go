@@ -25,6 +25,9 @@ func (s *Store) openCell(id state.CellID) *cell {
 	if c.unread {
 		c.loadTables()
 	}
+	if s.warmer.isInUse {
+		s.warmer.noteOpened(c)
+	}
 	if c.slots > 1 && s.counts.uses-c.lastUse > coldUses {
 		c.touchRows()
 	}

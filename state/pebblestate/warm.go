@@ -20,18 +20,57 @@ type deepRow interface{ WarmStep(n int) }
 
 const deepSteps = 3
 
+// mostFollowers of a named cell are loaded with it. A buyer's identifier leads to their home, and that to their actions.
+const mostFollowers = 2
+
+// cellHint stands for a cell, because comparing keys would cost more than a wrong hint does:
+//
+//	lowest bits of its hash (48) | shard (16)
+type cellHint uint64
+
+func newCellHint(shard state.Shard, hash uint64) cellHint { return cellHint(hash<<16 | uint64(shard)) }
+
+func (s *cellSet) headOfHint(h cellHint) **cell {
+	return s.bucketsOf(state.Shard(uint16(h))).headOf(uint64(h >> 16))
+}
+
 // warmer holds the lists of these loops. They are empty between calls.
 type warmer struct {
-	hashes []uint64
+	hashes []uint64 // of the named cells
+	hints  []cellHint
 	cells  []*cell
 	slots  []*slot
 	rows   []deepRow
+
+	isInUse    bool // in the current entry
+	lastOpened *cell
+}
+
+// noteOpened learns which cell follows which. An event cannot name the cells that depend on its key's rows,
+// but they are usually those of the key's last event.
+func (w *warmer) noteOpened(c *cell) {
+	last := w.lastOpened
+	if last != nil && last != c {
+		hint := newCellHint(c.id.Shard, c.hash)
+		last.isFollowed, last.follower = last.follower == hint, hint
+	}
+	w.lastOpened = c
 }
 
 // Warm is a hint that some dozen cells are about to be opened. It keeps no reference to ids.
 func (s *Store) Warm(ids []state.CellID) {
 	w := &s.warmer
-	s.findColdCells(ids)
+	w.isInUse = true
+	s.findNamedCells(ids)
+	for round, from := 0, 0; round < mostFollowers; round++ {
+		for _, c := range w.cells[from:] {
+			if c.isFollowed {
+				s.addHint(c.follower)
+			}
+		}
+		from = len(w.cells)
+		s.findColdCells()
+	}
 	w.warmValues()
 	for _, sl := range w.slots {
 		if row, ok := sl.value.(deepRow); ok {
@@ -43,37 +82,60 @@ func (s *Store) Warm(ids []state.CellID) {
 			row.WarmStep(n)
 		}
 	}
-	w.hashes = w.hashes[:0]
 	w.cells, w.slots, w.rows = resetList(w.cells), resetList(w.slots), resetList(w.rows)
 }
 
-// findColdCells lists the open cells that have left the cache. For a closed or new cell it loads the index entry.
-// Comparing keys would cost more than a wrong hint does, so a hash stands for its cell.
-func (s *Store) findColdCells(ids []state.CellID) {
+// findNamedCells is [Store.findColdCells] for ids. For a closed or new cell it loads the index entry.
+func (s *Store) findNamedCells(ids []state.CellID) {
 	w := &s.warmer
 	for _, id := range ids {
 		hash := hashCell(id) &^ s.opts.limits.lostHashBits
 		w.hashes = append(w.hashes, hash)
-		prefetch.Value(s.cells.bucketsOf(id.Shard).headOf(hash))
+		s.addHint(newCellHint(id.Shard, hash))
 	}
-	for i, hash := range w.hashes {
-		if c := *s.cells.bucketsOf(ids[i].Shard).headOf(hash); c != nil {
+	s.warmHeads()
+	for i, hint := range w.hints {
+		if !s.listIfCold(hint) {
+			s.index.warmEntry(w.hashes[i])
+		}
+	}
+	w.hashes, w.hints = w.hashes[:0], w.hints[:0]
+}
+
+// findColdCells lists those of the hinted cells that are open and have left the cache, and drops the hints.
+func (s *Store) findColdCells() {
+	s.warmHeads()
+	for _, hint := range s.warmer.hints {
+		s.listIfCold(hint)
+	}
+	s.warmer.hints = s.warmer.hints[:0]
+}
+
+func (s *Store) addHint(hint cellHint) {
+	s.warmer.hints = append(s.warmer.hints, hint)
+	prefetch.Value(s.cells.headOfHint(hint))
+}
+
+// warmHeads loads the first cell of each hint's bucket.
+func (s *Store) warmHeads() {
+	for _, hint := range s.warmer.hints {
+		if c := *s.cells.headOfHint(hint); c != nil {
 			prefetch.Value(c)
 		}
 	}
-	for i, hash := range w.hashes {
-		c := *s.cells.bucketsOf(ids[i].Shard).headOf(hash)
-		for c != nil && c.hash != hash {
-			c = c.next
-		}
-		if c == nil {
-			s.index.warmEntry(hash)
-		} else if s.counts.uses-c.lastUse > coldUses {
-			prefetch.Text(c.id.Key)
-			w.cells = append(w.cells, c)
-			c.lastUse = s.counts.uses // so that its rows are not loaded again, here or by [cell.touchRows]
-		}
+}
+
+func (s *Store) listIfCold(hint cellHint) (isOpen bool) {
+	c := *s.cells.headOfHint(hint)
+	for c != nil && newCellHint(c.id.Shard, c.hash) != hint {
+		c = c.next
 	}
+	if c != nil && s.counts.uses-c.lastUse > coldUses {
+		prefetch.Text(c.id.Key)
+		s.warmer.cells = append(s.warmer.cells, c)
+		c.lastUse = s.counts.uses // so that its rows are not loaded again, here or by [cell.touchRows]
+	}
+	return c != nil
 }
 
 // warmValues loads the values of the cells' small tables, and lists their slots.

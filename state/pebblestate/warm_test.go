@@ -45,3 +45,40 @@ func TestWarmLoadsOnlyOpenColdCells(t *testing.T) {
 		t.Errorf("counts = %+v; want %+v, and no cell opened", s.counts, before)
 	}
 }
+
+func TestWarmLoadsTheCellsThatHaveFollowedTwice(t *testing.T) {
+	s := start(t, Options{Dir: t.TempDir()})
+	defer func() {
+		if err := s.end(); err != nil {
+			t.Error(err)
+		}
+	}()
+	ids := []state.CellID{{Key: "named"}, {Shard: 3, Key: "second"}, {Shard: 1, Key: "third"}, {Key: "fourth"}}
+	rows := make([]deepItem, len(ids))
+	listWarmed := func() (keys []string) {
+		for range coldUses + 1 {
+			s.Cell(state.CellID{Key: "other"})
+		}
+		s.Warm(ids[:1])
+		for i := range rows {
+			if rows[i].steps != nil {
+				keys = append(keys, ids[i].Key)
+			}
+			rows[i].steps = nil
+		}
+		return keys
+	}
+	s.Warm(nil)
+	for _, want := range [][]string{{"named"}, {"named", "second", "third"}} {
+		for i, id := range ids {
+			s.Cell(id).Set(testTables[0], "", &rows[i], 0)
+		}
+		if got := listWarmed(); !slices.Equal(got, want) {
+			t.Errorf("warmed cells = %v; want %v", got, want)
+		}
+	}
+	s.Cell(ids[0])
+	if got := listWarmed(); len(got) != 1 {
+		t.Errorf("warmed cells after another follower = %v; want only the named one", got)
+	}
+}

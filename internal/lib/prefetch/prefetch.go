@@ -12,6 +12,9 @@ func Value[T any](p *T) { loadLines(uintptr(unsafe.Pointer(p)), unsafe.Sizeof(*p
 // Text loads the beginning of a string.
 func Text(s string) { loadLines(uintptr(unsafe.Pointer(unsafe.StringData(s))), 1) }
 
+// WholeText loads all of a string.
+func WholeText(s string) { loadLines(uintptr(unsafe.Pointer(unsafe.StringData(s))), uintptr(len(s))) }
+
 // Bytes loads all of b.
 func Bytes(b []byte) { loadLines(uintptr(unsafe.Pointer(unsafe.SliceData(b))), uintptr(len(b))) }
 

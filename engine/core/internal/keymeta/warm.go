@@ -4,7 +4,7 @@ import "anabranch.dev/internal/lib/prefetch"
 
 // WarmStep loads what is n pointers away into the processor's cache. The store calls it before the cell is opened.
 func (r *CellRow) WarmStep(n int) {
-	const valueBytes = 128
+	const valueBytes = 256
 	if n == 1 {
 		prefetch.Text(r.Meta)
 	}
@@ -14,6 +14,7 @@ func (r *CellRow) WarmStep(n int) {
 			prefetch.Value(&r.Inline[i])
 		case 2:
 			prefetch.Pointee(r.Inline[i].Value.Value, valueBytes)
+			prefetch.Text(r.Inline[i].Key)
 		}
 	}
 }
