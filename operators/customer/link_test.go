@@ -44,10 +44,10 @@ func TestNewAnchorStartsInItsLastHome(t *testing.T) {
 		keys  []string
 		moves []string
 	}{
-		{feature.PackedLanes, []string{"loyalty:1", "device:1", "cookie:1"}, []string{"device:1"}},
-		{feature.PackedLanes, []string{"device:1", "cookie:1", "loyalty:1"}, []string{"device:1"}},
-		{feature.PackedLanes, []string{"cookie:1", "loyalty:1", "device:1"}, []string{"device:1"}},
-		{feature.PackedLanes - 1, []string{"loyalty:1", "device:1", "cookie:1"}, []string{"device:1", "loyalty:1"}},
+		{feature.SmallestHost, []string{"loyalty:1", "device:1", "cookie:1"}, []string{"device:1"}},
+		{feature.SmallestHost, []string{"device:1", "cookie:1", "loyalty:1"}, []string{"device:1"}},
+		{feature.SmallestHost, []string{"cookie:1", "loyalty:1", "device:1"}, []string{"device:1"}},
+		{feature.SmallestHost - 1, []string{"loyalty:1", "device:1", "cookie:1"}, []string{"device:1", "loyalty:1"}},
 	} {
 		plan := planOf(t)
 		moves := recordMoves(plan.Stage("customer").Decl)

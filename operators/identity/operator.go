@@ -349,7 +349,7 @@ func (tx *txn) linkCooccurring(ids []event.Identifier, t state.Time, source, id 
 func (tx *txn) linkToAnchor(ids []event.Identifier, ev *event.LinkEvidence) {
 	anchor := Anchor(ids)
 	ev.Brand = findBrand(ids)
-	if tx.mayBeGuest && len(ids) > 2 && tx.c.Level() >= feature.PackedLanes {
+	if tx.mayBeGuest && len(ids) > 2 && tx.c.Level() >= feature.SmallestHost {
 		ids = putHostFirst(ids)
 	}
 	tx.linkToWeaker(anchor, ids, ev)

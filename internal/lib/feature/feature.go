@@ -301,6 +301,7 @@ const (
 	SharedGTINs     = 8 // two products with the same GTIN raise an alert
 	SharedPositions = 8 // distinct changes at the same database log position are not treated as duplicates
 	ShelfSummaries  = 8 // an SKU with many inventory positions records their latest change, so the list index need not read them
+	SmallestHost    = 8 // a login's new identifiers join the one with the smallest key at once, which saves messages
 	StyleInterest   = 8 // interest in a style counts for the style's variants
 	Subjects        = 8 // activity, consent, traits and erasure apply only to the person whom an event is about
 	UnpausedWalks   = 8 // background scans of customers, products and counted items do not pause during a replay or backlog
