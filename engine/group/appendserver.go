@@ -25,6 +25,7 @@ func (t *transport) serveAppends(c *appendConn) error {
 		if err != nil {
 			return err
 		}
+		t.overlap.trimRequest(q) // before Raft's goroutine can see the request
 		in := &incomingAppend{request: q, conn: c}
 		t.incoming.Store(in) // a former leader's stream may replace it, which only makes the response later
 		t.dispatchRPC(raft.RPC{Command: q, RespChan: responses})

@@ -72,7 +72,7 @@ func (c *consensus) startRaft(machine raft.FSM, members *configuration, level fu
 	}
 	c.transport = &transport{cfg: c.cfg, streams: c.streams, members: members, lastIndex: log.last.Load, level: level,
 		rank: c.electionRank, standsAgainstLeader: c.standsAgainstLeader,
-		overlap: &overlap{log: log, applied: c.lastHandedToFSM}}
+		overlap: &overlap{log: log, snapshots: c.storage.snapshots, applied: c.lastHandedToFSM}}
 	c.transport.startServing(conf.Logger)
 	log.beforeWrite = func(logs []*raft.Log) {
 		c.transport.sendEarly(logs, c.CommitIndex())

@@ -148,8 +148,15 @@ func wouldPanic() bool {
 // StoreLog implements raft.LogStore.
 func (s *logStore) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l}) }
 
+// errCoveredBySnapshot refuses a delayed request that was trimmed before a snapshot replaced the log.
+// Its entries would leave a gap before the next ones.
+var errCoveredBySnapshot = errors.New("a snapshot has replaced these entries")
+
 // StoreLogs implements raft.LogStore.
 func (s *logStore) StoreLogs(logs []*raft.Log) error {
+	if s.log.FirstKept() == 0 && logs[0].Index <= s.snapshotIndex() {
+		return errCoveredBySnapshot
+	}
 	s.beforeWrite(logs)
 	if err := s.LogCache.StoreLogs(logs); err != nil {
 		return err // reported by the log

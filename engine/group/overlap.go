@@ -4,6 +4,8 @@ import (
 	"io"
 
 	"github.com/hashicorp/raft"
+
+	"anabranch.dev/engine/raftlog"
 )
 
 // overlap handles a leader's requests for entries that this follower has already.
@@ -12,8 +14,26 @@ import (
 // as it does after an erasure, Raft can't check the previous entry and refuses the request. The leader then
 // steps back until it sends a snapshot, and Raft would replace a newer state and acknowledged entries with it.
 type overlap struct {
-	log     *logStore
-	applied func() uint64 // the last entry that Raft has handed to the FSM; all up to it are committed
+	log       *logStore
+	snapshots *raftlog.Snapshots
+	applied   func() uint64 // the last entry that Raft has handed to the FSM
+}
+
+// lastShared returns the last applied entry, if a leader that has the given entry must have the same one.
+// Otherwise it returns 0.
+//
+// Applied entries are committed, except for a seed: the survivors of a recovery may have different seeds, and
+// all must take the leader's. A seed is a snapshot with its own configuration entry.
+func (o *overlap) lastShared(index, term uint64) uint64 {
+	applied := o.applied()
+	snapshotIndex, snapshotTerm := o.snapshots.Newest()
+	if applied > snapshotIndex || index == snapshotIndex && term == snapshotTerm {
+		return applied
+	}
+	if configuredAt, _ := o.snapshots.Configuration(); configuredAt == snapshotIndex {
+		return 0
+	}
+	return applied
 }
 
 // trimRequest removes from a request what Raft can't compare with the compacted log.
@@ -21,8 +41,8 @@ func (o *overlap) trimRequest(q *raft.AppendEntriesRequest) {
 	if first := o.log.log.FirstKept(); first > 0 && first <= q.PrevLogEntry {
 		return
 	}
-	if applied := o.applied(); applied > 0 && q.PrevLogEntry <= applied {
-		trimAppliedEntries(q, applied)
+	if shared := o.lastShared(q.PrevLogEntry, q.PrevLogTerm); shared > 0 && q.PrevLogEntry <= shared {
+		trimAppliedEntries(q, shared)
 	}
 }
 
@@ -40,7 +60,7 @@ func trimAppliedEntries(q *raft.AppendEntriesRequest, applied uint64) {
 // hasEntry reports whether this replica has a committed entry, and so all entries before it.
 func (o *overlap) hasEntry(index, term uint64) bool {
 	var entry raft.Log
-	return index <= o.applied() || o.log.GetLog(index, &entry) == nil && entry.Term == term
+	return index <= o.lastShared(index, term) || o.log.GetLog(index, &entry) == nil && entry.Term == term
 }
 
 // skipSnapshot responds to a snapshot that the follower doesn't need. Raft sees only a heartbeat,

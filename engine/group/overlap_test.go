@@ -1,10 +1,15 @@
 package group
 
 import (
+	"errors"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"anabranch.dev/engine/raftlog"
 )
 
 // purgeLog takes a snapshot and deletes the log before it, as an erasure does.
@@ -98,7 +103,8 @@ func TestFollowerSkipsSnapshotThatItsLogCovers(t *testing.T) {
 		t.Error("a former leader's snapshot is accepted")
 	}
 	stored := follower.readEntry(snapshot)
-	nothingApplied := &overlap{log: follower.storage.logStore, applied: func() uint64 { return 0 }}
+	nothingApplied := &overlap{log: follower.storage.logStore, snapshots: follower.storage.snapshots,
+		applied: func() uint64 { return 0 }}
 	if !nothingApplied.hasEntry(stored.Index, stored.Term) || nothingApplied.hasEntry(stored.Index, stored.Term+1) {
 		t.Error("an entry that is not applied yet must count if, and only if, its term matches")
 	}
@@ -106,11 +112,11 @@ func TestFollowerSkipsSnapshotThatItsLogCovers(t *testing.T) {
 	c.expectSame("a", 11)
 }
 
-func TestFormerLeaderWithLongerLogCatchesUpFromSnapshot(t *testing.T) {
-	t.Parallel()
-	c := newTrio(t, nil)
+// stopLeaderWithLongerLog stops a leader with uncommitted entries. The others then commit an entry and compact
+// their logs. The counter "a" is 2 afterwards.
+func stopLeaderWithLongerLog(t *testing.T) (c *trio, former *member) {
+	c = newTrio(t, nil)
 	c.add("first", "a")
-	var former *member
 	const uncommitted = 200
 	eventually(t, "a leader with entries that no other replica has", func() bool {
 		former = c.leader()
@@ -140,7 +146,72 @@ func TestFormerLeaderWithLongerLogCatchesUpFromSnapshot(t *testing.T) {
 			m.purgeLog()
 		}
 	}
+	return c, former
+}
+
+func TestFormerLeaderWithLongerLogCatchesUpFromSnapshot(t *testing.T) {
+	t.Parallel()
+	c, former := stopLeaderWithLongerLog(t)
 	c.open(former.node)
 	c.add("third", "a")
 	c.expectSame("a", 3)
+}
+
+func TestFormerLeaderThatStoppedWhileInstallingSnapshotCatchesUp(t *testing.T) {
+	t.Parallel()
+	c, former := stopLeaderWithLongerLog(t)
+	snapshots := filepath.Join(former.dir, "snapshots")
+	if err := os.CopyFS(snapshots, os.DirFS(filepath.Join(c.leader().dir, "snapshots"))); err != nil {
+		t.Fatal(err)
+	}
+	c.open(former.node)
+	c.add("third", "a")
+	c.expectSame("a", 3)
+}
+
+func TestEmptyLogRefusesEntriesBeforeItsSnapshot(t *testing.T) {
+	t.Parallel()
+	log, err := raftlog.Open(raftlog.Options{Dir: t.TempDir(), Durability: raftlog.Disk})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close(0)
+	store := &logStore{log: log, snapshotIndex: func() uint64 { return 7 }}
+	if err := store.StoreLog(&raft.Log{Index: 7, Term: 1}); !errors.Is(err, errCoveredBySnapshot) {
+		t.Errorf("entry 7 after a snapshot at 7: %v", err)
+	}
+}
+
+// The survivor with the later term is elected. The other has a former leader's uncommitted entries in its seed.
+func TestSurvivorTakesTheLeadersSeed(t *testing.T) {
+	t.Parallel()
+	for name, otherIndex := range map[string]uint64{"of a longer log": 40, "of an equally long log": 30} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := newTrio(t, nil)
+			c.add("first", "a")
+			c.expectSame("a", 1)
+			c.close(0)
+			c.addMany("a", 4)
+			c.expectSame("a", 5)
+			c.stopAll()
+			c.b = &broker{}
+			c.shape = func(_ int, cfg *Config) { cfg.Core.Incarnation++ }
+			for i, last := range []raft.Log{{Index: 30, Term: 8}, {Index: otherIndex, Term: 7}} {
+				m, cfg, dir := c.members[i], c.config(i), t.TempDir()
+				seed := SeedConfig{Core: cfg.Core, OpenStore: cfg.OpenStore, From: filepath.Join(m.dir, stateDir),
+					Dir: dir, Index: last.Index, Term: last.Term}
+				if _, err := MakeSeed(t.Context(), seed); err != nil {
+					t.Fatal(err)
+				}
+				m.dir, m.voters = dir, firstVoters[:2]
+			}
+			defer c.stopAll() // before the directories are removed
+			c.open(0)
+			c.open(1)
+			c.addMany("b", 30)
+			c.expectSame("b", 30)
+			c.expectSame("a", 1)
+		})
+	}
 }

@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"path/filepath"
 
+	"github.com/hashicorp/raft"
+
 	"anabranch.dev/engine/raftlog"
 	"anabranch.dev/internal/lib/faultdisk"
 )
@@ -94,7 +96,11 @@ func (d *storage) prepareLog(applied uint64) error {
 		return err
 	}
 	snapshot := d.snapshotIndex()
-	if last > 0 && last < snapshot { // the replica stopped while installing the snapshot
+	isReplaced, err := d.isLogReplaced(first, last)
+	if err != nil {
+		return err
+	}
+	if isReplaced { // the replica stopped while installing the snapshot
 		if err := d.log.DeleteRange(first, last); err != nil {
 			return err
 		}
@@ -116,6 +122,20 @@ func (d *storage) prepareLog(applied uint64) error {
 	trailing := countTrailing(d.cfg, last-first+1, d.log.TotalBytes())
 	d.logStore.neededFrom.Store(snapshot - min(snapshot, trailing))
 	return nil
+}
+
+// isLogReplaced reports whether the log ends before the newest snapshot, or has a former leader's entry in its place.
+func (d *storage) isLogReplaced(first, last uint64) (bool, error) {
+	index, term := d.snapshots.Newest()
+	switch {
+	case last == 0 || index < first:
+		return false, nil
+	case last < index:
+		return true, nil
+	}
+	var entry raft.Log
+	err := d.log.GetLog(index, &entry)
+	return err == nil && entry.Term != term, err
 }
 
 // undoPartialBootstrap resets the term if a bootstrap stopped between writing the term and

@@ -69,15 +69,6 @@ func (t *transport) Consumer() <-chan raft.RPC { return t.rpcs }
 
 // dispatchRPC hands a request to Raft, unless the streams are cut.
 func (t *transport) dispatchRPC(rpc raft.RPC) {
-	switch q := rpc.Command.(type) {
-	case *raft.AppendEntriesRequest:
-		t.overlap.trimRequest(q)
-	case *raft.InstallSnapshotRequest:
-		if t.overlap.hasEntry(q.LastLogIndex, q.LastLogTerm) {
-			t.serving.Go(func() { t.skipSnapshot(rpc, q) })
-			return
-		}
-	}
 	select {
 	case t.rpcs <- rpc:
 	case <-t.streams.cut:
@@ -91,9 +82,17 @@ func (t *transport) forwardRPCs() {
 		case <-t.streams.cut:
 			return
 		case rpc := <-t.NetworkTransport.Consumer():
-			if q, ok := rpc.Command.(*raft.RequestPreVoteRequest); ok {
+			switch q := rpc.Command.(type) {
+			case *raft.RequestPreVoteRequest:
 				t.noteLaggingCandidate(q)
 				t.forgetFormerLeader()
+			case *raft.AppendEntriesRequest:
+				t.overlap.trimRequest(q)
+			case *raft.InstallSnapshotRequest:
+				if t.overlap.hasEntry(q.LastLogIndex, q.LastLogTerm) {
+					t.serving.Go(func() { t.skipSnapshot(rpc, q) })
+					continue
+				}
 			}
 			t.dispatchRPC(rpc)
 		}
