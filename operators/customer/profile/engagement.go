@@ -116,7 +116,9 @@ func hasNegativeTotal(f *event.Fact) bool {
 func (p *PartialProfile) addMoneyRefund(f *event.Fact, item *event.FactItem, level uint8) {
 	amount := -max(item.Amount, -maxAmount)
 	p.Returned = saturatingAdd(p.Returned, amount)
-	p.Weeks = addEntry(p.Weeks, weekWithTillRefund(f, item, amount, level))
+	week := weekWithTillRefund(f, item, amount, level)
+	week.ExchangeDays |= moneyRefund // an SKU on such a line names no goods that came back
+	p.Weeks = addEntry(p.Weeks, week)
 }
 
 // addItem adds the engagement and spending for one item of the fact.

@@ -44,7 +44,7 @@ func TestHonestShoppersKeepTheirValue(t *testing.T) {
 	}{
 		{"a refund from before the history", append(buyEvery(12, 7, 30), refund(80, 400)), 12},
 		{"that refund after more purchases", append(buyEvery(20, 3, 30), refund(60, 400)), 20},
-		{"a refund that equals ten purchases", append(buyEvery(10, 7, 30), refund(70, 300)), 10},
+		{"a refund of most of ten purchases", append(buyEvery(10, 7, 30), refund(70, 250)), 10},
 		{"that refund on a purchase day", append(buyEvery(12, 7, 10), refund(78, 400)), 12},
 		{"an exchange of an item from before the history", factList{refund(0, 100), sale(0, 120)}, 1},
 		{"small baskets", buyEvery(20, 7, 4), 20},

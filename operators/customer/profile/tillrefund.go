@@ -1,12 +1,10 @@
 package profile
 
 import (
-	"cmp"
 	"math/bits"
 	"slices"
 	"sort"
 
-	"anabranch.dev/operators/fixed"
 	"anabranch.dev/state"
 )
 
@@ -16,7 +14,8 @@ import (
 // brought the refund.
 //
 // It compares the amounts of whole days, because amounts that were converted late are not known by brand. A refund that
-// no purchases explain is of goods from before the customer's history, and undoes no purchase day.
+// dwarfs every purchase may be of a gift, or of goods from before the customer's history. One such unit is believed, and
+// each further one undoes a purchase day.
 
 // lot is spending that a refund can be matched with: that of one purchase day, or that of a week's days which
 // [PartialProfile.Purchases] no longer lists.
@@ -40,6 +39,10 @@ const (
 	rateChangeDivisor = 20
 	// leastAssumedUnits applies to a week whose refunds were added before their units were counted.
 	leastAssumedUnits = 2
+	// markdownDivisor gives the least part of its refund that a marked-down purchase is assumed to have cost.
+	markdownDivisor = 4
+	// believedGifts is how many returned units that no purchases explain leave the purchase days as they are.
+	believedGifts = 1
 )
 
 // takeAmount refunds as much of an amount as the lot has left, and returns the rest of the amount.
@@ -64,7 +67,7 @@ func (l *lot) isRefunded(scale *spendScale) bool {
 func (l *lot) isUpgrade() bool { return l.isExchange && l.left > l.paid/feeDivisor }
 
 // matchTillRefunds returns p with its refunds booked on the purchases that they most probably undo. It does not change
-// p. A refund that no purchases explain lowers only the average spend.
+// p. A refund that is taken for a gift lowers only the average spend.
 func (p *PartialProfile) matchTillRefunds(scale *spendScale) *PartialProfile {
 	if !slices.ContainsFunc(p.Weeks, func(w Week) bool { return w.Exchanged != 0 }) {
 		return p
@@ -72,11 +75,11 @@ func (p *PartialProfile) matchTillRefunds(scale *spendScale) *PartialProfile {
 	matched := *p
 	matched.Weeks, matched.Purchases = slices.Clone(p.Weeks), slices.Clone(p.Purchases)
 	matched.deductReturnedDiscounts()
-	lots := matched.listLots()
+	lots, giftsLeft := matched.listLots(), int64(believedGifts)
 	for i := range matched.Weeks {
 		w := &matched.Weeks[i]
 		if w.Exchanged != 0 {
-			matchWeek(lots, w, scale)
+			giftsLeft -= matchWeek(lots, w, giftsLeft, scale)
 			w.Exchanged = 0
 		}
 	}
@@ -146,8 +149,9 @@ func findLot(lots []lot, day int64) int {
 	return sort.Search(len(lots), func(i int) bool { return lots[i].day >= day })
 }
 
-// matchWeek takes a week's refunds off the lots up to the day of the last refund.
-func matchWeek(lots []lot, w *Week, scale *spendScale) {
+// matchWeek takes a week's refunds off the lots up to the day of the last refund. It returns how many units it has
+// taken for gifts.
+func matchWeek(lots []lot, w *Week, giftsLeft int64, scale *spendScale) (gifts int64) {
 	from, days := w.Week*daysPerWeek, int64(daysPerWeek)
 	if !w.hasLegacyRefunds() {
 		days = int64(bits.Len64(uint64(w.ExchangeDays &^ moneyRefund)))
@@ -160,6 +164,20 @@ func matchWeek(lots []lot, w *Week, scale *spendScale) {
 	refunded, explained := findExactLots(lots, w, units)
 	if refunded == nil {
 		refunded, explained = findRefundedLots(lots, w.Exchanged, units)
+	}
+	if refunded == nil { // a till may book several purchases as one line, whatever its SKU
+		refunded, explained = findLotsWithSum(lots, w.Exchanged)
+	}
+	if refunded == nil {
+		refunded, explained = findAllLots(lots, w.Exchanged)
+	}
+	if refunded == nil && !w.hasLegacyRefunds() { // their units are only assumed
+		refunded, explained = findLargestLots(lots, w.Exchanged, units)
+		if explained < w.Exchanged/markdownDivisor {
+			gifts = min(units, giftsLeft)
+			units -= gifts
+			refunded, explained = findLargestLots(lots, w.Exchanged, units)
+		}
 	}
 	rest := explained
 	for i := 0; i < len(refunded) && rest > 0; i++ {
@@ -176,81 +194,7 @@ func matchWeek(lots []lot, w *Week, scale *spendScale) {
 			}
 		}
 	}
-}
-
-func isSameAmount(a, b state.Decimal) bool { return max(a, b)-min(a, b) < roundingError }
-
-// hasPrice reports whether an amount is what is left of the lot, its list price, or the price of some of its units.
-func (l *lot) hasPrice(amount state.Decimal, units int64) bool {
-	switch {
-	case isSameAmount(l.left, amount):
-		return true
-	case l.left == l.paid && isSameAmount(saturatingAdd(l.paid, l.discount), amount):
-		return true
-	}
-	return units < l.units-l.returnedUnits && amount < l.left &&
-		isSameAmount(fixed.MulDiv(l.paid, state.Decimal(units), state.Decimal(l.units)), amount)
-}
-
-// findExactLots returns the lots whose price is exactly a week's refund, or nil, and the amount that they explain.
-// That is the newest such lot. A refund without goods may also be the sum of the latest lots.
-func findExactLots(lots []lot, w *Week, units int64) (refunded []*lot, explained state.Decimal) {
-	if w.ExchangeDays&moneyRefund != 0 {
-		for i := len(lots) - 1; i >= 0 && findMissing(w.Exchanged, explained) != 0; i-- {
-			if lots[i].left > 0 {
-				refunded, explained = append(refunded, &lots[i]), saturatingAdd(explained, lots[i].left)
-			}
-		}
-		if isSameAmount(explained, w.Exchanged) {
-			return refunded, explained
-		}
-	}
-	for i := len(lots) - 1; i >= 0; i-- {
-		if l := &lots[i]; l.hasPrice(w.Exchanged, units) {
-			return []*lot{l}, min(w.Exchanged, l.left+roundingError)
-		}
-	}
-	return nil, 0
-}
-
-// findRefundedLots returns the lots that explain most of a refund, the largest first, and the amount that they explain.
-// They are as many of the latest lots as can have held the units.
-func findRefundedLots(lots []lot, amount state.Decimal, units int64) (refunded []*lot, explained state.Decimal) {
-	latest, covered := listLatestLots(lots, amount, units)
-	if units == 1 && covered < amount-amount/rateChangeDivisor {
-		i := slices.IndexFunc(latest, func(l *lot) bool { return l.left >= amount-amount/priceGapDivisor })
-		if i < 0 {
-			return nil, 0
-		}
-		return latest[i : i+1], latest[i].left
-	}
-	if covered < amount/2 {
-		return nil, 0
-	}
-	slices.SortStableFunc(latest, func(a, b *lot) int { return cmp.Compare(b.left, a.left) })
-	return latest, min(amount, covered)
-}
-
-// listLatestLots goes back until the lots cover an amount, and returns how much they cover. Each unit comes from one
-// lot, so ten small purchases do not cover the refund of one coat.
-func listLatestLots(lots []lot, amount state.Decimal, units int64) (latest []*lot, covered state.Decimal) {
-	var left, largestSum state.Decimal
-	var largest []state.Decimal // what was paid for the largest lots, one for each unit, in ascending order
-	for i := len(lots) - 1; i >= 0 && findMissing(amount, covered) != 0; i-- {
-		l := &lots[i]
-		if l.left == 0 {
-			continue
-		}
-		at, _ := slices.BinarySearch(largest, l.paid)
-		largest, largestSum = slices.Insert(largest, at, l.paid), saturatingAdd(largestSum, l.paid)
-		if int64(len(largest)) > units {
-			largestSum -= largest[0]
-			largest = slices.Delete(largest, 0, 1)
-		}
-		latest, left = append(latest, l), saturatingAdd(left, l.left)
-		covered = min(left, largestSum)
-	}
-	return latest, covered
+	return gifts
 }
 
 // bookRefund records in place what was matched with a lot. [PartialProfile.Returned] includes it already.

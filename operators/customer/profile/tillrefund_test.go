@@ -95,6 +95,62 @@ func TestTillRefundsFindTheirPurchase(t *testing.T) {
 	}
 }
 
+// At most one returned unit is believed to be a gift, and none that equals the latest purchases.
+func TestLargeRefundsUndoPurchases(t *testing.T) {
+	sale, refund, r := tillReceipt, tillRefund, rules()
+	dresses := repeatFacts(6, 7, func(day int64) factList { return factList{sale(day, 100)} })
+	refunds := repeatFacts(6, 7, func(day int64) factList { return factList{refund(day+1, 250)} })
+	for _, test := range []struct {
+		name string
+		more factList
+		days int64
+	}{
+		{"each far above its price", refunds, 0},
+		{"each at ten times its price", repeatFacts(6, 7, func(day int64) factList {
+			return factList{refund(day+1, 1_000)}
+		}), 1},
+		{"all at once, far above their price", factList{refund(40, 250, 250, 250, 250, 250, 250)}, 0},
+		{"one line with an SKU for all", factList{refund(40, 600)}, 0},
+		{"that line less a fee", factList{refund(40, 590)}, 0},
+		{"that line at a higher rate", factList{refund(40, 620)}, 0},
+		{"that line beside a bag", factList{refund(40, 600), inCents(sale(40, 20))}, 1},
+		{"a line of money beside a bag", factList{moneyRefund(40, 600), inCents(sale(40, 20))}, 1},
+		{"a negative price beside a bag", factList{inCents(sale(40, -60_000, 20))}, 1},
+	} {
+		got := valueAtLastFact(slices.Concat(dresses, test.more), r, r)
+		if got.Purchases != test.days || got.Value.Tier != "basic" {
+			t.Errorf("%s: %d days, %s with an index of %s; want %d, basic",
+				test.name, got.Purchases, got.Value.Tier, got.Value.Index, test.days)
+		}
+	}
+}
+
+func TestOneRefundAboveItsPriceUndoesThePurchase(t *testing.T) {
+	r := rules()
+	got := valueAtLastFact(factList{tillReceipt(0, 30), tillReceipt(5, 5_000), tillRefund(6, 7_000)}, r, r)
+	if got.Purchases != 1 || got.Value.Tier != "basic" {
+		t.Errorf("%d days, %s; want 1, basic", got.Purchases, got.Value.Tier)
+	}
+}
+
+func TestSecondReturnedGiftCostsOneDay(t *testing.T) {
+	r := rules()
+	groceries := repeatFacts(20, 7, func(day int64) factList { return factList{tillReceipt(day, 30)} })
+	got := valueAtLastFact(append(groceries, tillRefund(60, 200), tillRefund(135, 200)), r, r)
+	if got.Purchases != 19 || got.Value.Tier != "gold" {
+		t.Errorf("%d days, %s; want 19, gold", got.Purchases, got.Value.Tier)
+	}
+}
+
+// A negative price on a receipt that pays out is money, even if its line has an SKU.
+func TestNegativePriceWithAnSKURefundsSeveralDays(t *testing.T) {
+	sale, r := tillReceipt, rules()
+	got := valueAtLastFact(factList{sale(0, 2_000), sale(1, 100), sale(2, 90), sale(3, -190, 5)}, r, r)
+	if got.Purchases != 2 {
+		t.Errorf("%d days; want 2: the first, and that of the refund", got.Purchases)
+	}
+}
+
 func TestPriceAdjustmentKeepsThePurchase(t *testing.T) {
 	r := rules()
 	got := valueOn(40, r, partial(r, tillReceipt(0, 100), tillRefund(9, 30)))
