@@ -2,6 +2,7 @@ package profile
 
 import (
 	"math/bits"
+	"slices"
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/fixed"
@@ -49,14 +50,16 @@ func (s *spendScale) limitWorth(worth, net state.Decimal) state.Decimal {
 }
 
 // limitExpectedSpend keeps the model's prior from giving a typical spend to a customer who has paid next to nothing.
-func (s *spendScale) limitExpectedSpend(spend state.Decimal, p *PartialProfile) state.Decimal {
+func (s *spendScale) limitExpectedSpend(spend state.Decimal, p *PartialProfile, now state.Time) state.Decimal {
 	net := p.Spent - p.Returned
 	if net >= s.smallBasket {
 		return spend
 	}
-	// The totals include refunds of purchases that the profile never had. The weeks do not.
+	// The totals include refunds of purchases that the profile never had. The weeks do not. A week stops counting
+	// by its age, or else the new fact that drops it would lower the index.
 	var recent state.Decimal
-	for i := range p.Weeks {
+	expired := dayOf(now)/daysPerWeek - WeeksKept
+	for i := len(p.Weeks) - 1; i >= 0 && p.Weeks[i].Week > expired; i-- {
 		recent = saturatingAdd(recent, findMissing(p.Weeks[i].Spent, p.Weeks[i].Refunded))
 	}
 	return s.limitWorth(spend, max(net, recent))
@@ -127,12 +130,17 @@ func (r *ValueRules) sumPaidDays(p *PartialProfile, today int64) (all state.Deci
 				worth = mulDecimal(worth, share)
 			}
 			all = saturatingAdd(all, r.applyDecay(worth, today-day))
-			if net >= r.scale.tokenPayment || isForgotten {
+			if net >= r.scale.tokenPayment || isForgotten && !p.listsPurchaseOn(day) {
 				paid.addDay(day, net, share)
 			}
 		}
 	}
 	return all, paid
+}
+
+// listsPurchaseOn reports whether a day's spend is still listed. An entry without a time has only refunds.
+func (p *PartialProfile) listsPurchaseOn(day int64) bool {
+	return slices.ContainsFunc(p.findPurchases(day, 1), func(x Purchase) bool { return x.Last != 0 })
 }
 
 // unlistedSpend divides the net spend that [PartialProfile.Purchases] no longer lists among the purchase days of its

@@ -266,3 +266,24 @@ func TestTypicalBasketCountsInFullBesideALargeRefund(t *testing.T) {
 		t.Errorf("index = %s; want %s, as without the coat", got.Index, want.Index)
 	}
 }
+
+func TestOldFreeGoodsLeaveTheIndex(t *testing.T) {
+	r, later := rules(), int64(7*profile.WeeksKept+40)
+	paid := factList{tillReceipt(later, 100), tillReceipt(later+14, 60)}
+	gifts := repeatFacts(31, 1, func(day int64) factList { return factList{tillReceipt(day, 0)} })
+	got, want := valueAtLastFact(slices.Concat(gifts, paid), r, r).Value, valueAtLastFact(paid, r, r).Value
+	if got.Index != want.Index {
+		t.Errorf("index = %s; want %s, as without the gifts", got.Index, want.Index)
+	}
+}
+
+// The refund is of goods from before the history, so only the purchase's week shows that the customer has paid.
+func TestDroppingAWeekDoesNotLowerTheIndex(t *testing.T) {
+	r, refund, later := rules(), tillRefund(0, 30), int64(7*profile.WeeksKept)
+	refund.Ordered = on(-10)
+	facts := factList{tillReceipt(0, 30), refund}
+	was := index(partial(r, facts...), on(later), r)
+	if is := index(partial(r, append(facts, tillReceipt(later, 0))...), on(later), r); is < was {
+		t.Errorf("a free gift made the index fall from %s to %s", was, is)
+	}
+}

@@ -86,7 +86,7 @@ func (r *ValueRules) valueIndex(p *PartialProfile, now state.Time) (index state.
 		t.Purchases = mulDecimal(t.Alive, forecastPurchases(&r.Purchases, h))
 		t.Spend = forecastSpend(&r.Spend, h)
 		if r.level >= feature.EarnedValue {
-			t.Spend = mulDecimal(r.scale.limitExpectedSpend(t.Spend, p), keptShare)
+			t.Spend = mulDecimal(r.scale.limitExpectedSpend(t.Spend, p, now), keptShare)
 		}
 		t.Expected = mulDecimal(t.Purchases, t.Spend)
 	}
