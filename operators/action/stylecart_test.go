@@ -151,6 +151,19 @@ func TestRemovalFindsTheLineOfAStyleOrAVariant(t *testing.T) {
 		"+oxford $halda-M +oxford $cap":               "oxford:1",
 		"+oxford $cap +oxford":                        "oxford:2",
 		"+halda-M $halda-M +halda-L -oxford +halda-M": "halda-M:1",
+
+		// A code's units have left the cart under another code, before the removal that names the code.
+		"+oxford $halda-M +halda-L -oxford":                   "",
+		"+oxford:2 $halda-M +halda-L:2 -oxford:1":             "halda-L:1",
+		"+oxford +halda-L -oxford $halda-M":                   "halda-L:1",
+		"+oxford -halda-M +halda-L -oxford":                   "",
+		"+oxford:2 -halda-M:1 +halda-L -oxford:1":             "halda-L:1",
+		"+oxford:2 -halda-M:1 +halda-L -oxford:2":             "",
+		"+halda-M -oxford +oxford -halda-M":                   "",
+		"+halda-M -oxford +halda-L -halda-M":                  "halda-L:1",
+		"+oxford -halda-M +halda-L -oxford +oxford -halda-L":  "",
+		"+oxford -cap +halda-L -oxford":                       "halda-L:1",
+		"+halda-M +halda-L -oxford -halda-L +halda-L +oxford": "halda-L:1 oxford:1",
 	} {
 		s := newWebShop(t, feature.StyleInterest, 1)
 		s.addShirt("halda", "M", "L")
@@ -211,6 +224,20 @@ func TestOnlyTheNewestCartChangesAreMatched(t *testing.T) {
 	s.wait(2 * state.Hour)
 	if got := s.describeCart(); !strings.HasSuffix(got, "9:1 halda-L:1") || s.Forgotten["cart_styles"] == 0 {
 		t.Errorf("cart = %q, forgotten = %v; want size L but not M, and the loss counted", got, s.Forgotten)
+	}
+}
+
+func TestManyRemovedLinesLeaveRoomForTheCart(t *testing.T) {
+	s := newWebShop(t, feature.StyleInterest, 1)
+	s.addShirt("halda", "M", "L")
+	s.changeCart("+halda-M")
+	for i := range 20 {
+		s.changeCart(fmt.Sprintf("+%0128d -%0128[1]d", i))
+	}
+	s.changeCart("+halda-L -oxford -halda-L +cap")
+	s.wait(2 * state.Hour)
+	if got := s.describeCart(); got != "cap:1" || s.Forgotten["cart_styles"] == 0 {
+		t.Errorf("cart = %q, forgotten = %v; want only the cap, and the loss counted", got, s.Forgotten)
 	}
 }
 

@@ -2,6 +2,7 @@ package reference
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"anabranch.dev/operators"
@@ -28,7 +29,7 @@ func (k Catalogue) SettleCart(r operators.Reader, p *event.CustomerProfile) {
 		if line.InCart == 0 || k.isVariantBoughtSince(r, p, line.SKU, line.Brand, added) {
 			return 0
 		}
-		return line.InCart - sumLine(additions, line.SKU, func(x *cartChange) int64 { return x.taken })
+		return line.InCart - sumLine(additions, line.SKU, (*cartChange).countLost)
 	}
 	first := slices.IndexFunc(p.Interests, func(x event.Interest) bool { return x.InCart > 0 && countLeft(&x) < x.InCart })
 	if first < 0 {
@@ -71,6 +72,12 @@ func (s *codeStyle) hasVariant(p *event.Product) bool {
 // that was later returned counts too, as it does for the line of an SKU.
 func (k Catalogue) isVariantBoughtSince(r operators.Reader, p *event.CustomerProfile, code, brand string,
 	added state.Time) bool {
+	return k.isVariantBoughtBetween(r, p, code, brand, added, math.MaxInt64)
+}
+
+// isVariantBoughtBetween is isVariantBoughtSince for the purchases before a time. It sees only each variant's last one.
+func (k Catalogue) isVariantBoughtBetween(r operators.Reader, p *event.CustomerProfile, code, brand string,
+	added, until state.Time) bool {
 	// The newest purchase is the first.
 	if len(p.Bought) == 0 || p.Bought[0].LastBought < added {
 		return false
@@ -83,7 +90,7 @@ func (k Catalogue) isVariantBoughtSince(r operators.Reader, p *event.CustomerPro
 		if p.Bought[i].LastBought < added {
 			return false
 		}
-		if style.hasVariant(k.Products.Get(r, p.Bought[i].SKU)) {
+		if p.Bought[i].LastBought < until && style.hasVariant(k.Products.Get(r, p.Bought[i].SKU)) {
 			return true
 		}
 	}
@@ -91,7 +98,8 @@ func (k Catalogue) isVariantBoughtSince(r operators.Reader, p *event.CustomerPro
 		return false
 	}
 	for variant := range k.WalkStyle(r, style.first) {
-		if event.FindEarlierPurchase(p.Earlier, variant.SKU) >= added {
+		bought := event.FindEarlierPurchase(p.Earlier, variant.SKU)
+		if added <= bought && bought < until {
 			return true
 		}
 	}
