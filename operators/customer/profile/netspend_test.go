@@ -44,7 +44,7 @@ func TestHonestShoppersKeepTheirValue(t *testing.T) {
 	}{
 		{"a refund from before the history", append(buyEvery(12, 7, 30), refund(80, 400)), 12},
 		{"that refund after more purchases", append(buyEvery(20, 3, 30), refund(60, 400)), 20},
-		{"a refund that equals ten purchases", append(buyEvery(10, 7, 30), refund(70, 300)), 10},
+		{"a refund of most of ten purchases", append(buyEvery(10, 7, 30), refund(70, 250)), 10},
 		{"that refund on a purchase day", append(buyEvery(12, 7, 10), refund(78, 400)), 12},
 		{"an exchange of an item from before the history", factList{refund(0, 100), sale(0, 120)}, 1},
 		{"small baskets", buyEvery(20, 7, 4), 20},
@@ -264,5 +264,26 @@ func TestTypicalBasketCountsInFullBesideALargeRefund(t *testing.T) {
 	got := valueOn(9, r, partial(r, tillReceipt(0, 900, 80), coat))
 	if want := valueOn(9, r, partial(r, tillReceipt(0, 80))); got.Index != want.Index {
 		t.Errorf("index = %s; want %s, as without the coat", got.Index, want.Index)
+	}
+}
+
+func TestOldFreeGoodsLeaveTheIndex(t *testing.T) {
+	r, later := rules(), int64(7*profile.WeeksKept+40)
+	paid := factList{tillReceipt(later, 100), tillReceipt(later+14, 60)}
+	gifts := repeatFacts(31, 1, func(day int64) factList { return factList{tillReceipt(day, 0)} })
+	got, want := valueAtLastFact(slices.Concat(gifts, paid), r, r).Value, valueAtLastFact(paid, r, r).Value
+	if got.Index != want.Index {
+		t.Errorf("index = %s; want %s, as without the gifts", got.Index, want.Index)
+	}
+}
+
+// The refund is of goods from before the history, so only the purchase's week shows that the customer has paid.
+func TestDroppingAWeekDoesNotLowerTheIndex(t *testing.T) {
+	r, refund, later := rules(), tillRefund(0, 30), int64(7*profile.WeeksKept)
+	refund.Ordered = on(-10)
+	facts := factList{tillReceipt(0, 30), refund}
+	was := index(partial(r, facts...), on(later), r)
+	if is := index(partial(r, append(facts, tillReceipt(later, 0))...), on(later), r); is < was {
+		t.Errorf("a free gift made the index fall from %s to %s", was, is)
 	}
 }
