@@ -18,7 +18,8 @@ const (
 	// smallBasketDivisor gives the part of the typical spend from which a purchase counts in full.
 	smallBasketDivisor = 10
 	// tokenPaymentDivisor gives the part of a small basket below which a purchase day does not count for the forecast.
-	tokenPaymentDivisor = 4
+	// A smaller day would earn less than it takes off the average spend.
+	tokenPaymentDivisor = 2
 	// A fee is at most a tenth of the refunded amount, and at most half of the typical spend.
 	feeDivisor, largestFeeDivisor = 10, 2
 	// keptShareDivisor gives the part of a day's refunds that its net spend must reach for the day to count in full.

@@ -144,10 +144,6 @@ func TestMoreIsNeverLess(t *testing.T) {
 		more.Time, more.Until = min(more.Time, now), 0 // a long stay may show that two visits were one
 		if rapid.Bool().Draw(t, "purchase") {
 			more.Kind, more.Time = "sale.completed", now-state.Time(rapid.Int64Range(0, 30).Draw(t, "days ago"))*state.Day
-			// A day below a small basket earns little, so its lowering of the average spend may outweigh its worth.
-			if more.Amount > 0 {
-				more.Amount = max(more.Amount, 4*state.One)
-			}
 		}
 		after := before
 		after.AddFact(&more, r)
