@@ -50,14 +50,6 @@ func (d *Delivery) growBatch(took, now state.Time) {
 	d.batchLimit = min(d.batchLimit, most)
 }
 
-// isSaturated reports whether Kafka takes large transactions quickly, and a whole one waits behind the current one.
-// Reading further ahead would deliver nothing sooner. Its records would only be encoded, stored and scanned by the
-// garbage collector while they wait. If Kafka is slow or fails, reading goes on until the outbox is full.
-func (d *Delivery) isSaturated() bool {
-	isQuick := (d.state == Ready || d.state == Sending) && d.batchLimit > safeBatchBytes
-	return isQuick && len(d.queue) > 2*d.limits.BatchRecords
-}
-
 // chooseFillTime returns how long records may wait to fill a transaction, which writes markers, and
 // progress for every shard. They wait only while so much is unread that decisions are late anyway.
 func chooseFillTime(unread int64, replay bool) state.Time {

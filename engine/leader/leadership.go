@@ -182,13 +182,12 @@ func (t *Leadership) HandleLaneAck(a core.LaneAck, now state.Time) {
 	}
 }
 
-// forwardAcks passes delivery's acknowledgements, its saturation and its request for an entry to the proposer.
+// forwardAcks passes delivery's acknowledgements and its request for an entry to the proposer.
 func (t *Leadership) forwardAcks() {
 	if !t.Proposer.acksPending() { // an entry carries the lowest offset of all that are open
 		t.Delivery.recordLoss()
 	}
 	t.Proposer.acks = append(t.Proposer.acks, t.Delivery.takeAcks()...)
-	t.Proposer.isAhead = t.Delivery.isSaturated()
 	if t.Delivery.needsEntry() {
 		t.Proposer.barrier = true
 	}

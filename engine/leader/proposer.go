@@ -41,7 +41,6 @@ type Proposer struct {
 	deposed      bool
 	paused       bool // see pause.go
 	barrier      bool // an entry is wanted, even an empty one
-	isAhead      bool // of delivery; see [Delivery.isSaturated]
 
 	entryBytes   int // see [Proposer.resizeEntries]
 	inFlight     []*core.Entry

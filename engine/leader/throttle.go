@@ -18,8 +18,7 @@ const rangeShare = 4
 // IsThrottled reports whether back-pressure has stopped the reading of input.
 func (p *Proposer) IsThrottled() bool {
 	sent := p.outgoing.waiting
-	return p.holdsCommands() || p.isAhead || p.pace.full || p.lanes.bytes > p.limits.EntryBytes ||
-		sent > 0 && sent+p.reading > p.limits.LaneMessages
+	return p.holdsCommands() || p.pace.full || p.lanes.bytes > p.limits.EntryBytes || sent > 0 && sent+p.reading > p.limits.LaneMessages
 }
 
 func (p *Proposer) holdsCommands() bool {
