@@ -93,7 +93,7 @@ const (
 	CodeShipExceeds = "ship_exceeds"
 	// Dead letter: A location rejects more units than the order has reserved there, or the order has no reservation
 	// there.
-	// Remedy: No action if the order has since changed. Otherwise fix the sender.
+	// Remedy: If the order has since changed, reject only the units that are still there. Otherwise fix the sender.
 	CodeRejectExceeds = "reject_exceeds"
 	// Dead letter: The referenced order did not arrive within 7 days, or `edit` is set for an unknown order.
 	// Remedy: Find the order. If it predates the cluster, record the movement with a stock event.

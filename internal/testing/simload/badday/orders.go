@@ -98,6 +98,14 @@ func (o *order) listTasks() (tasks []*task) {
 	return tasks
 }
 
+// undoRejections follows a rejection that has crossed a move of one of its lines, and was refused as a whole.
+// The other lines stay with the store, and so do their deadlines.
+func (o *order) undoRejections() {
+	for _, t := range o.listTasks() {
+		t.isRejected = false
+	}
+}
+
 func (s *shop) readRecords() {
 	for _, rec := range s.cluster.Records()[s.read:] {
 		s.read++
@@ -108,6 +116,10 @@ func (s *shop) readRecords() {
 			if o := s.byNumber[e.Document]; o != nil && strings.HasSuffix(e.Kind, "_overdue") {
 				s.noteStory(&o.purchase, e.Kind, e.Location)
 				o.alerts = append(o.alerts, look{at: rec.Time, risks: []string{e.Kind}})
+			}
+		case *operators.DeadLetter:
+			if o := s.byNumber[e.Key]; o != nil && e.Code == "reject_exceeds" {
+				o.undoRejections()
 			}
 		case *event.CreditBooked:
 			s.credited[e.Sale] = true
