@@ -18,7 +18,7 @@ import (
 // fault and ends Raft's main goroutine instead, so that this replica stops in order and
 // the other groups of the process go on.
 type logStore struct {
-	*raft.LogCache
+	*logCache
 	log      *raftlog.Log
 	fail     func(part string, err error)
 	shutdown func() raft.Future // ends Raft; set before running is
@@ -36,9 +36,6 @@ type logStore struct {
 	lastAtOpen          uint64
 }
 
-// cachedEntries stay in memory, so that replicating and applying them reads no disk.
-const cachedEntries = 256
-
 var (
 	_ raft.LogStore          = (*logStore)(nil)
 	_ raft.MonotonicLogStore = (*logStore)(nil)
@@ -46,15 +43,11 @@ var (
 )
 
 func newLogStore(log *raftlog.Log, fail func(part string, err error), keepFrom func() uint64) (*logStore, error) {
-	cache, err := raft.NewLogCache(cachedEntries, log)
-	if err != nil {
-		return nil, err
-	}
 	last, err := log.LastIndex()
 	if err != nil {
 		return nil, err
 	}
-	s := &logStore{LogCache: cache, log: log, fail: fail, keepFrom: keepFrom, lastAtOpen: last}
+	s := &logStore{logCache: &logCache{LogStore: log}, log: log, fail: fail, keepFrom: keepFrom, lastAtOpen: last}
 	s.last.Store(last)
 	return s, s.findLastEffective()
 }
@@ -91,7 +84,7 @@ func (s *logStore) skipNoops(applied, commit uint64) uint64 {
 
 // GetLog implements raft.LogStore.
 func (s *logStore) GetLog(index uint64, l *raft.Log) error {
-	err := s.LogCache.GetLog(index, l)
+	err := s.logCache.GetLog(index, l)
 	switch {
 	case err == nil:
 		return nil
@@ -145,6 +138,9 @@ func wouldPanic() bool {
 	}
 }
 
+// IsMonotonic implements raft.MonotonicLogStore.
+func (s *logStore) IsMonotonic() bool { return s.log.IsMonotonic() }
+
 // StoreLog implements raft.LogStore.
 func (s *logStore) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l}) }
 
@@ -158,7 +154,7 @@ func (s *logStore) StoreLogs(logs []*raft.Log) error {
 		return errCoveredBySnapshot
 	}
 	s.beforeWrite(logs)
-	if err := s.LogCache.StoreLogs(logs); err != nil {
+	if err := s.logCache.StoreLogs(logs); err != nil {
 		return err // reported by the log
 	}
 	for _, l := range logs {
@@ -187,12 +183,12 @@ func (s *logStore) DeleteRange(low, high uint64) error {
 	if high < low {
 		return nil
 	}
-	return s.LogCache.DeleteRange(low, high)
+	return s.logCache.DeleteRange(low, high)
 }
 
 // deleteTail deletes entries that a new leader replaces, possibly by some that never reach the FSM.
 func (s *logStore) deleteTail(low, high uint64) error {
-	if err := s.LogCache.DeleteRange(low, high); err != nil {
+	if err := s.logCache.DeleteRange(low, high); err != nil {
 		return err
 	}
 	return s.findLastEffective()
@@ -204,7 +200,7 @@ func (s *logStore) purgeBefore(index uint64) error {
 	if err != nil || first == 0 || first >= index {
 		return err
 	}
-	if err := s.LogCache.DeleteRange(first, index-1); err != nil {
+	if err := s.logCache.DeleteRange(first, index-1); err != nil {
 		return fmt.Errorf("delete log before %d: %w", index, err)
 	}
 	return nil
