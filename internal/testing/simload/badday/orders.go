@@ -57,6 +57,7 @@ type task struct {
 	isReady    bool // as the store knows it
 	isCalled   bool // the customer has been told so
 	isRejected bool
+	rejected   []event.Line // the units that its rejection names
 }
 
 type order struct {
@@ -102,7 +103,13 @@ func (o *order) listTasks() (tasks []*task) {
 // The other lines stay with the store, and so do their deadlines.
 func (o *order) undoRejections() {
 	for _, t := range o.listTasks() {
-		t.isRejected = false
+		hasLeft := func(named event.Line) bool {
+			l := o.lines[named.Line-1]
+			return l.task != t || min(l.reserved, l.countOpen()) < named.Quantity
+		}
+		if slices.ContainsFunc(t.rejected, hasLeft) {
+			t.isRejected = false
+		}
 	}
 }
 

@@ -51,6 +51,7 @@ func (s *shop) rejectTask(o *order, t *task) {
 	for _, l := range o.listWork(t) {
 		e.Lines = append(e.Lines, l.nameUnits(l.countOpen()))
 	}
+	t.rejected = slices.Clone(e.Lines)
 	s.sendAbout(&o.purchase, 0, "order.rejected", e)
 }
 
