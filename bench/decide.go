@@ -27,8 +27,10 @@ func HotSKU(ctx context.Context, cfg Config, progress io.Writer) (*Report, error
 	places := cfg.Workload.Locations
 	stock := int64(cfg.warmupEvents()+(cfg.totalEvents()-cfg.warmupEvents())/2) / int64(places)
 	cfg.Workload = Workload{SKUs: 1, Locations: places, Units: max(1, stock)}
-	return runDecide(ctx, "hot-sku", cfg, progress)
+	return runDecide(ctx, whatHotSKU, cfg, progress)
 }
+
+const whatHotSKU = "hot-sku"
 
 // decideRun is the state of one [Decide] or [HotSKU] run.
 type decideRun struct {
@@ -44,6 +46,7 @@ func runDecide(ctx context.Context, what string, cfg Config, progress io.Writer)
 		return nil, err
 	}
 	r := newDecideRun(cfg, progress)
+	r.kafka.stampsRecords = what == whatHotSKU // the only load that runs out of stock
 	report, err := r.run(ctx, what, r.meter.recordReplicated, r.measureOrders)
 	if err == nil {
 		r.fillReport(report)

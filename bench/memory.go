@@ -22,6 +22,10 @@ type memoryKafka struct {
 	counts     map[string]int32                            // partitions of each topic, fixed
 	fetchers   atomic.Pointer[[]*memoryFetcher]
 
+	// stampsRecords gives each record the time of its fetch. Without a timestamp, a record that was generated
+	// ahead counts as delayed, and an order that lacks stock then waits five seconds for it.
+	stampsRecords bool
+
 	mu        sync.Mutex // guards what follows
 	epoch     int64      // of the sink that was opened last
 	through   map[uint16]uint64

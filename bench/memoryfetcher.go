@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/state"
 )
 
 // memoryFetcher is one node's connectors.Fetcher on a [memoryKafka].
@@ -116,6 +117,10 @@ func (f *memoryFetcher) Poll(ctx context.Context) ([]connectors.Fetch, error) {
 func (f *memoryFetcher) collectFetches() []connectors.Fetch {
 	var fetches []connectors.Fetch
 	now := time.Now()
+	var stamp state.Time
+	if f.k.stampsRecords {
+		stamp = state.TimeOf(now)
+	}
 	for _, m := range f.assigned {
 		end := m.from.published.Load()
 		if m.paused || m.position >= end && now.Sub(m.reported) < reportEvery {
@@ -123,7 +128,8 @@ func (f *memoryFetcher) collectFetches() []connectors.Fetch {
 		}
 		fetch := connectors.Fetch{Partition: m.id, From: m.position, Stable: end}
 		for ; m.position < end && len(fetch.Records) < fetchMax; m.position++ {
-			fetch.Records = append(fetch.Records, connectors.RawRecord{Offset: m.position, Value: m.from.valueAt(m.position)})
+			record := connectors.RawRecord{Offset: m.position, Value: m.from.valueAt(m.position), Time: stamp}
+			fetch.Records = append(fetch.Records, record)
 		}
 		if m.position < end {
 			f.wakeUp()

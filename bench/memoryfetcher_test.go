@@ -39,3 +39,21 @@ func TestMemoryFetcherReadsWhatHasArrived(t *testing.T) {
 		t.Errorf("Poll while paused = %v; want nothing", fetches)
 	}
 }
+
+func TestStampedRecordsAreNotDelayed(t *testing.T) {
+	k := newMemoryKafka([]string{"in"}, 1)
+	k.stampsRecords = true
+	partition, fetcher := k.partitionOf("in", 0), k.newFetcher()
+	defer fetcher.Close()
+	partition.addRecord([]byte("a"))
+	partition.publishRecords(1)
+	fetcher.Assign(memoryID("in", 0), 0)
+	before := time.Now().UnixMicro()
+	fetches, err := fetcher.Poll(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if stamp := int64(fetches[0].Records[0].Time); stamp < before || stamp > time.Now().UnixMicro() {
+		t.Errorf("timestamp = %d, want the time of the fetch, from %d", stamp, before)
+	}
+}

@@ -103,7 +103,7 @@ type ClusterSize struct {
 	Customers int `json:"customers"`
 	// CommitsPerOrder is 1, plus the messages to orders that waited for a later commit, per order.
 	CommitsPerOrder float64     `json:"commits_per_order"`
-	Elections       int64       `json:"elections"` // during the phases
+	Elections       int64       `json:"elections"` // during the phases, including transfers that balance the leaders
 	ClickToAlert    Latency     `json:"click_to_alert_us"`
 	Nodes           []NodeSize  `json:"nodes"`
 	Phases          []PhaseCost `json:"phases"`
