@@ -142,6 +142,7 @@ func TestCommandReplacedByNoops(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.beforeWrite, s.afterWrite = func([]*raft.Log) {}, func([]*raft.Log) {}
+	s.snapshotIndex = func() uint64 { return 0 }
 	if err := errors.Join(
 		s.StoreLogs([]*raft.Log{{Index: 1, Type: raft.LogCommand}, {Index: 2, Type: raft.LogBarrier}, {Index: 3, Type: raft.LogCommand}}),
 		s.DeleteRange(3, 3),
