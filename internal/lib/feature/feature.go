@@ -290,7 +290,9 @@ const (
 	DeferredOffers  = 8 // quiet hours postpone an offer that is still valid afterwards
 	EarnedValue     = 8 // engagement alone earns no top tier, and crawlers and refunded purchases add no value
 	ExitEvidence    = 8 // an exit read is judged by its signal, the tag's history and the location's POS delay
+	KafkaFailover   = 8 // the cluster can resume on a mirror of its Kafka topics, and a gap can be accepted once
 	LineRows        = 8 // a record with some of an order's lines leaves the other lines in place
+	LinkReports     = 8 // nodes report which peers and Kafka brokers they reach, and leadership moves accordingly
 	PackedLanes     = 8 // the counters of the lanes between shards share rows, which makes messages between groups cheaper
 	PlainTexts      = 8 // some stored texts, such as the details of dead letters, have clearer wording
 	PurchaseSteps   = 8 // customers with many recent purchases are merged, split and erased in short steps
