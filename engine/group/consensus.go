@@ -245,7 +245,11 @@ func (c *consensus) requestElection(id raft.ServerID) error {
 }
 
 func newElectionRequest(sender string) *raft.TimeoutNowRequest {
-	return &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(sender), Addr: []byte(sender)}}
+	return &raft.TimeoutNowRequest{RPCHeader: newRPCHeader(sender)}
+}
+
+func newRPCHeader(sender string) raft.RPCHeader {
+	return raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(sender), Addr: []byte(sender)}
 }
 
 // standsAgainstLeader reports whether this replica is a candidate and yet knows of a leader. Raft forgets the

@@ -28,6 +28,7 @@
 //	eraser         removes erased people's data from the files
 //	watchdog       gives up leading when the disk hangs
 //	failover       starts an election when the leader's process has died
+//	blockage       starts an election when the leader's entries don't reach the followers
 //	batcher        has a follower apply its entries in batches
 //	fsm            applies committed entries and hands out their output
 //

@@ -30,6 +30,7 @@ type Group struct {
 	scrubber *scrubber
 	watchdog *watchdog
 	failover *failover
+	blockage *blockage
 	fsm      *fsm
 }
 
@@ -67,6 +68,7 @@ func assembleGroup(cfg *Config) *Group {
 		snapshotter: g.snapshotter, backups: g.backups, spool: g.spool, scrubLock: &g.scrubber.mu}
 	g.watchdog = &watchdog{cfg: cfg, failure: f, storage: g.storage, consensus: g.consensus}
 	g.failover = &failover{cfg: cfg, failure: f, consensus: g.consensus}
+	g.blockage = &blockage{cfg: cfg, failure: f, consensus: g.consensus}
 	batches := &batcher{every: cfg.applyEvery, applied: g.replica.applied,
 		following: g.consensus.isFollower, committed: g.consensus.CommitIndex}
 	g.consensus.noteEntries = batches.noteEntries
@@ -119,6 +121,7 @@ func (g *Group) runLoops(ctx context.Context) {
 	loops.Go(func() { g.scrubber.scrubPeriodically(ctx) })
 	loops.Go(func() { g.scrubber.scrubOnFailedInstall(ctx, g.consensus.transport.installFailed) })
 	loops.Go(func() { g.failover.watchLeader(ctx) })
+	loops.Go(func() { g.blockage.watchCommits(ctx) })
 	loops.Go(func() { g.eraser.sweepWhenDue(ctx) })
 	select {
 	case <-ctx.Done():
