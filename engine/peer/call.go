@@ -81,6 +81,9 @@ var (
 	ErrUnreachable = errors.New("node is not reachable")
 	// ErrBroken means that the response was lost. The call may have been carried out.
 	ErrBroken = errors.New("connection broke before the response")
+	// ErrNotConnected comes together with ctx's error if ctx ended before the call had a connection. The call was
+	// certainly not carried out.
+	ErrNotConnected = errors.New("no connection yet")
 
 	errClosed = errors.New("peer port is closed")
 )

@@ -147,7 +147,7 @@ func (p *pools) close() {
 func (p *Port) roundTrip(ctx context.Context, t target, q *request) (*response, error) {
 	pl := p.poolFor(t)
 	if err := acquireToken(ctx, pl.calls); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w: %w", ErrNotConnected, err)
 	}
 	defer func() { <-pl.calls }()
 	if c := p.takeIdleConn(pl); c != nil {
@@ -159,7 +159,7 @@ func (p *Port) roundTrip(ctx context.Context, t target, q *request) (*response, 
 	c, err := p.openConn(ctx, pl, t)
 	if err != nil {
 		if ended := contextError(ctx); ended != nil {
-			return nil, ended
+			return nil, fmt.Errorf("%w: %w", ErrNotConnected, ended)
 		}
 		// Not wrapped: a timeout of ours must not be taken for one of ctx.
 		return nil, fmt.Errorf("%w: %v", ErrUnreachable, err)

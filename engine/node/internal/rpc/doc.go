@@ -11,7 +11,8 @@
 // [Handlers]. Released builds must go on understanding the names of calls, the order of a message's fields and the
 // codes of errors. The names of Go types are not sent.
 //
-// The peer port owns the goroutines that answer calls. [CallWhileFresh] starts one, and waits for it.
+// The peer port owns the goroutines that answer calls. [CallWhileFresh] and a slow forwarded request each start
+// one, and wait for it.
 //
 // Start at [RouteToShard].
 package rpc

@@ -104,7 +104,7 @@ func RouteUnlimited[Q state.Visitable, A any, P Visitable[A]](ctx context.Contex
 		if leader == rt.cfg.ID {
 			a, err = serve(ctx, q)
 		} else {
-			a, err = CallNode[A, P](ctx, rt.transport, leader, method, q)
+			a, err = forwardToLeader[A, P](ctx, rt, id, leader, method, retry, q)
 			rt.forwarded.countCall(method, err)
 		}
 		if again := isMisrouted(err) || errors.Is(err, peer.ErrUnreachable) || retry == Idempotent && errors.Is(err, peer.ErrBroken); !again {
