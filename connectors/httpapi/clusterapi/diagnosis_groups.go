@@ -44,6 +44,23 @@ func (g *GroupBody) isStarting() bool {
 	return g.Damaged == "being opened" || g.Role == "stopped" && g.Damaged == ""
 }
 
+// mayStillRun reports whether a node is unreachable, but might be running behind a broken link. A refused connection
+// shows that the node's process has ended.
+func (n NodeBody) mayStillRun() bool {
+	return containsAny(n.Unreachable, "deadline exceeded", "i/o timeout", "no route to host", "network is unreachable")
+}
+
+// isCutOff reports whether the queried node can't reach a node that might be running. A follower forgets a silent
+// leader within a second, so a follower that still names such a node as its leader hears from it.
+func (s *ClusterBody) isCutOff(node string) bool {
+	return slices.ContainsFunc(s.Nodes, func(n NodeBody) bool { return n.Node == node && n.mayStillRun() })
+}
+
+// mayBeLedElsewhere reports whether the nodes that are cut off from the queried node could have their own leader.
+func (c groupCensus) mayBeLedElsewhere() bool {
+	return len(slices.DeleteFunc(slices.Clone(c.silent), func(n NodeBody) bool { return !n.mayStillRun() })) >= c.majority
+}
+
 func (s *ClusterBody) takeCensus(group int) groupCensus {
 	c := groupCensus{group: group}
 	holders := listNames(s.Nodes)
@@ -60,7 +77,7 @@ func (s *ClusterBody) takeCensus(group int) groupCensus {
 				continue
 			}
 			voters = max(voters, g.Voters)
-			c.isLed = c.isLed || g.Role == "leader"
+			c.isLed = c.isLed || g.Role == "leader" || g.Role == "follower" && s.isCutOff(g.Leader)
 			if g.isStarting() && !n.hasFullDisk() {
 				c.starting = append(c.starting, n)
 			} else if slices.Contains([]string{"leader", "follower", "candidate"}, g.Role) {
@@ -106,6 +123,10 @@ func (s *ClusterBody) diagnoseLeaders() (list []Finding, missed []string) {
 			t.Action = "wait, and do not restart any node: a node must read its log before it can vote"
 		case vacancySilence:
 			missed = listNames(silent)
+			if !slices.ContainsFunc(alike, func(c groupCensus) bool { return !c.mayBeLedElsewhere() }) {
+				t.Message = fmt.Sprintf("%s finds no leader for %s: decisions continue only if those nodes are running "+
+					"and reach each other", s.Node, formatNames("group", numbers))
+			}
 			t.Message = fmt.Sprintf("%s unreachable, so %s (%s)", formatSubject("node", missed, "is", "are"), t.Message,
 				silent[0].Unreachable)
 			t.Action = fmt.Sprintf("start %s, and no data is lost; if already running, "+

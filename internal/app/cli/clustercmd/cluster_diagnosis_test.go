@@ -45,6 +45,25 @@ func TestVerdict(t *testing.T) {
 		}, `1. nodes n1, n3 are unreachable, so group 0 has no leader: nothing is decided (connection refused)
    -> start n1, n3, and no data is lost; if already running, check the network path from n2 to n1:8471, n3:8471; if permanently lost, see docs/operate/backup.md, Recover
 `},
+		{"cut off from the leader", func(s *clusterStatus) {
+			s.lose(0)
+			s.Nodes[0].Unreachable = "context deadline exceeded"
+			s.Nodes[1].Groups[0].Role, s.Nodes[1].Groups[0].Leader = "candidate", ""
+			s.Nodes[1].Ready, s.Nodes[1].NotReady = false, "group 0 has no leader"
+		}, `1. node n1 is unreachable: context deadline exceeded
+   -> restart the node if it hangs, start the node if its process has exited (the end of its log says why), otherwise check the network path to n1:8471; until then do not stop another node: the cluster would lose its quorum
+2. node n2 is not ready: group 0 has no leader
+   -> wait while the node makes progress; docs/operate/on-call.md explains each reason
+`},
+		{"cut off from all", func(s *clusterStatus) {
+			s.lose(0)
+			s.lose(2)
+			s.Nodes[0].Unreachable, s.Nodes[2].Unreachable = "i/o timeout", "i/o timeout"
+			s.Nodes[1].Groups[0].Role, s.Nodes[1].Groups[0].Leader = "candidate", ""
+			s.Nodes[1].Ready, s.Nodes[1].NotReady = false, "group 0 has no leader"
+		}, `1. nodes n1, n3 are unreachable, so n2 finds no leader for group 0: decisions continue only if those nodes are running and reach each other (i/o timeout)
+   -> start n1, n3, and no data is lost; if already running, check the network path from n2 to n1:8471, n3:8471; if permanently lost, see docs/operate/backup.md, Recover
+`},
 		{"an expired certificate", func(s *clusterStatus) {
 			s.lose(2)
 			s.Nodes[2].Unreachable = "x509: certificate has expired"
