@@ -18,7 +18,7 @@ var layers = []layer{
 	{"stores", "libraries", "state/..."},
 	{"operator-api", "values", "operators topology/..."},
 	{"connector-api", "operator-api", "connectors connectors/objectstore"},
-	{"core", "operator-api", "engine/core/... engine/layout/..."},
+	{"core", "operator-api", "engine/core/... engine/layout/... engine/fitness/..."},
 	{"leader", "core connector-api", "engine/leader/..."},
 	{"replica", "leader stores", "engine/group/... engine/peer/... engine/raftlog/..."},
 	{"engine", "replica", "engine/..."},

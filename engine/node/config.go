@@ -25,6 +25,9 @@ type StoreOptions = config.StoreOptions
 // SinkOptions say for whom a sink delivers.
 type SinkOptions = config.SinkOptions
 
+// BrokerProbe checks which Kafka brokers respond to a node.
+type BrokerProbe = config.BrokerProbe
+
 // Values of the named settings.
 const (
 	DurabilityDisk   = config.DurabilityDisk   // every log append is on disk before it counts

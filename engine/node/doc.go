@@ -56,7 +56,7 @@
 //	ingest       Inputs.Run, from the start; all others wait until the node is a member
 //	             Summaries.Run
 //	supervision  Supervisor.RunSlot for each group, which runs its replica
-//	cluster      Prober.Run, Prober.AnnounceChanges, Reconciler.Run
+//	cluster      Prober.Run, Prober.AnnounceChanges, LinkProber.Run, Balancer.AvoidBrokenLinks, Reconciler.Run
 //	intergroup   Lanes.Run, Mover.Run, Merger.Run, Pacer.Run
 //	archiver     Archiver.Run
 //	feed         Relay.Run

@@ -38,6 +38,7 @@ type Node struct {
 	replicas   *replica.Set
 	gate       *roster.Gate
 	peers      *roster.Peers
+	links      *roster.Links
 
 	// Reaching other nodes.
 	transport *rpc.Transport
@@ -67,6 +68,7 @@ type Node struct {
 	readiness        *cluster.Readiness
 	absences         *cluster.Absences
 	prober           *cluster.Prober
+	linkProber       *cluster.LinkProber
 	formation        *cluster.Formation
 	balancer         *cluster.Balancer
 	membership       *cluster.Membership
@@ -153,6 +155,7 @@ func newNode(settings Config, dir *datadir.Directory) *Node {
 	n.replicas = replica.NewSet(cfg, dir)
 	n.gate = roster.NewGate()
 	n.peers = roster.NewPeers(cfg, dir, n.changes, n.placements, n.replicas)
+	n.links = roster.NewLinks(cfg.ID)
 
 	n.transport = rpc.NewTransport(cfg, dir, n.replicas)
 	n.router = rpc.NewRouter(cfg, dir, n.changes, n.gate, n.placements, n.replicas, n.peers, n.transport)
@@ -179,8 +182,9 @@ func newNode(settings Config, dir *datadir.Directory) *Node {
 	n.absences = cluster.NewAbsences(cfg.Log)
 	n.prober = cluster.NewProber(cfg, dir, n.changes, n.placements, n.replicas, n.peers, n.absences, n.transport, n.inputs,
 		n.readiness, n.disk)
+	n.linkProber = cluster.NewLinkProber(cfg, dir, n.changes, n.replicas, n.links, n.transport)
 	n.formation = cluster.NewFormation(cfg, dir, n.changes, n.gate, n.placements, n.replicas, n.transport, n.prober)
-	n.balancer = cluster.NewBalancer(cfg, dir, n.changes, n.replicas, n.peers, n.router, n.readiness)
+	n.balancer = cluster.NewBalancer(cfg, dir, n.changes, n.replicas, n.peers, n.links, n.router, n.readiness)
 	n.membership = cluster.NewMembership(cfg, dir, n.replicas, n.peers, n.transport, n.router, n.prober)
 	n.layoutController = cluster.NewLayoutController(cfg, dir, n.replicas, n.peers, n.router, n.membership)
 	n.reconciler = cluster.NewReconciler(cfg, dir, n.changes, n.replicas, n.peers, n.transport, n.balancer, n.membership,

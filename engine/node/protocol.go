@@ -26,7 +26,7 @@ func (n *Node) newHandlers() rpc.Handlers {
 		feed.Handlers(n.relay),
 		bulkread.Handlers(n.views, n.lentRows, n.lists),
 		ingest.Handlers(n.topics, n.summaries, n.inputs, n.topicEditor),
-		cluster.Handlers(n.formation, n.balancer, n.membership, n.layoutController, n.upgrader),
+		cluster.Handlers(n.linkProber, n.formation, n.balancer, n.membership, n.layoutController, n.upgrader),
 		intergroup.Handlers(n.lanes, n.mover, n.merger, n.pacer),
 		archiver.Handlers(n.archiver),
 		supervision.Handlers(n.supervisor, n.digests),

@@ -19,7 +19,7 @@ func (n *Node) Run(ctx context.Context) error {
 		readers, groups sync.WaitGroup
 		mu              sync.Mutex // guards faults
 		faults          []error
-		stopped         = make(chan struct{}, len(n.replicas.Slots())+5) // room for every call of reportExit
+		stopped         = make(chan struct{}, len(n.replicas.Slots())+6) // room for every call of reportExit
 	)
 	reportExit := func(err error) {
 		mu.Lock()
@@ -47,6 +47,7 @@ func (n *Node) Run(ctx context.Context) error {
 		groups.Go(func() { n.disk.MeasureReplicas(groupCtx) })
 		groups.Go(func() { n.lanes.Run(groupCtx) })
 		groups.Go(func() { n.prober.AnnounceChanges(groupCtx) })
+		groups.Go(func() { n.balancer.AvoidBrokenLinks(groupCtx) })
 		groups.Go(func() { n.merger.Run(groupCtx) })
 		groups.Go(func() { n.pacer.Run(groupCtx) })
 		groups.Go(func() { n.mover.Run(groupCtx) })
@@ -59,7 +60,8 @@ func (n *Node) Run(ctx context.Context) error {
 		for _, s := range n.replicas.Slots() {
 			groups.Go(func() { reportExit(n.supervisor.RunSlot(groupCtx, s)) })
 		}
-		for _, loop := range []func(context.Context) error{n.prober.Run, n.runPeerChecks, n.reconciler.Run} {
+		loops := []func(context.Context) error{n.prober.Run, n.linkProber.Run, n.runPeerChecks, n.reconciler.Run}
+		for _, loop := range loops {
 			groups.Go(func() {
 				if err := n.disk.RetryWhileFull(groupCtx, loop); err != nil {
 					reportExit(err)

@@ -92,6 +92,8 @@ type Config struct {
 	Log        *slog.Logger
 	Metrics    *metrics.Registry
 	Progress   func(reason string) // see node.Config
+
+	newBrokerProbe func() (node.BrokerProbe, error) // nil if NewFetcher replaces Kafka
 }
 
 // Node is a node.Node with the parts that its HTTP API needs.
@@ -195,7 +197,7 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 			}
 			return meterStore(cfg.Metrics, o.Group, s), nil
 		},
-		NewFetcher: cfg.NewFetcher, NewSink: cfg.NewSink, Progress: cfg.Progress,
+		NewFetcher: cfg.NewFetcher, NewSink: cfg.NewSink, NewBrokerProbe: cfg.newBrokerProbe, Progress: cfg.Progress,
 		NewDecoder: func(t connectors.Topic) (connectors.Decoder, error) { return mapping.New(t, decoder, schemas) },
 		Decoder:    n.Decoder, Encoder: n.Encoder, Log: cfg.Log, Metrics: cfg.Metrics,
 	}, nil
@@ -210,6 +212,7 @@ func (c Config) withDefaults() Config {
 	base := c.Kafka
 	if c.NewFetcher == nil {
 		c.NewFetcher = func() (connectors.Fetcher, error) { return kafka.NewFetcher(base) }
+		c.newBrokerProbe = func() (node.BrokerProbe, error) { return kafka.NewProbe(base) }
 	}
 	if c.NewSink == nil {
 		c.NewSink = func(o node.SinkOptions) (connectors.Sink, error) {

@@ -88,6 +88,13 @@ var HealingBugs = []string{
 	"layout: a move waits for a dead node",
 }
 
+// LinkBugs show only while a link is cut, or Kafka is down for all nodes.
+var LinkBugs = []string{
+	"fitness: links between nodes are ignored",
+	"fitness: a shared outage counts against the leader",
+	"fitness: the balancer ignores broken links",
+}
+
 // BacklogBugs show only when a cluster that was down is compared with one that ran.
 var BacklogBugs = []string{
 	"leader: a partition is not waited for",
@@ -193,7 +200,7 @@ func bugFromEnv() string {
 	bug := os.Getenv("ANABRANCH_PLANTED_BUG")
 	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, RegroupBugs, ArchiveBugs, LayoutBugs, HealingBugs, BacklogBugs,
 		RetailBugs, OrderBugs, BadDayBugs, ServiceBugs, PeopleBugs, HouseholdBugs, CouponBugs, CreditBugs, SegmentBugs,
-		DivisionBugs, SearchBugs, ClusterBugs, DiskBugs)
+		DivisionBugs, SearchBugs, LinkBugs, ClusterBugs, DiskBugs)
 	if bug != "" && !slices.Contains(all, bug) {
 		fmt.Fprintf(os.Stderr, "ANABRANCH_PLANTED_BUG=%q is none of:\n  %s\n", bug, strings.Join(all, "\n  "))
 		os.Exit(2)

@@ -18,14 +18,15 @@ import (
 )
 
 // Balancer moves leaderships away from this node: on command, to spread the groups, before the
-// node stops, and when its clock is off (clock.go). It has no state. It prefers members that may
-// lead, but any leader is better than none.
+// node stops, when its clock is off (clock.go), and when one of its links is broken (brokenlinks.go).
+// It has no state. It prefers members that may lead, but any leader is better than none.
 type Balancer struct {
 	cfg       *config.Config
 	dir       *datadir.Directory
 	changes   *wait.Notifier
 	replicas  *replica.Set
 	peers     *roster.Peers
+	links     *roster.Links
 	router    *rpc.Router
 	readiness *Readiness
 }
@@ -33,9 +34,9 @@ type Balancer struct {
 // NewBalancer returns the balancer of a node.
 func NewBalancer(
 	cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, replicas *replica.Set, peers *roster.Peers,
-	router *rpc.Router, readiness *Readiness,
+	links *roster.Links, router *rpc.Router, readiness *Readiness,
 ) *Balancer {
-	return &Balancer{cfg: cfg, dir: dir, changes: changes, replicas: replicas, peers: peers, router: router,
+	return &Balancer{cfg: cfg, dir: dir, changes: changes, replicas: replicas, peers: peers, links: links, router: router,
 		readiness: readiness}
 }
 
@@ -82,14 +83,25 @@ func (b *Balancer) serveTransfer(ctx context.Context, q *transferRequest) error 
 func (b *Balancer) stepDown(ctx context.Context, id int, g *group.Group) error {
 	members := b.dir.Identity().Members
 	l := b.dir.Layout()
-	if !slices.ContainsFunc(members, func(m datadir.Member) bool { return l.Holds(m.ID, id) && (!b.dir.MayLead(m.ID) || !l.Wants(m.ID, id)) }) {
+	isUnsuitable := func(m datadir.Member) bool {
+		hasBrokenLink := m.ID != b.cfg.ID && !b.links.IsAsFit(m.ID)
+		return l.Holds(m.ID, id) && (!b.dir.MayLead(m.ID) || !l.Wants(m.ID, id) || hasBrokenLink)
+	}
+	if !slices.ContainsFunc(members, isUnsuitable) {
 		return g.TransferLeadership(ctx, "")
 	}
+	var fit, others []string
 	for _, m := range members {
-		if m.ID == b.cfg.ID || !b.peers.CanTakeOver(m.ID, id) {
-			continue
+		switch {
+		case m.ID == b.cfg.ID || !b.peers.CanTakeOver(m.ID, id):
+		case b.links.IsAsFit(m.ID):
+			fit = append(fit, m.ID)
+		default:
+			others = append(others, m.ID)
 		}
-		if err := g.TransferLeadership(ctx, m.ID); err == nil {
+	}
+	for _, node := range slices.Concat(fit, others) {
+		if err := g.TransferLeadership(ctx, node); err == nil {
 			return nil
 		}
 	}
@@ -122,7 +134,7 @@ func (b *Balancer) HandOver(ctx context.Context, id int, g *group.Group) {
 }
 
 // SpreadLeaderships transfers one group to a member that leads at least two fewer than this
-// node, so that a node that comes back gets its share again.
+// node, so that a node that comes back gets its share again. A member with a broken link gets none.
 func (b *Balancer) SpreadLeaderships(ctx context.Context) {
 	if b.cfg.Groups == 1 || b.readiness.WhyNotReady() != "" || !b.dir.MayLead(b.cfg.ID) {
 		return
@@ -141,7 +153,7 @@ func (b *Balancer) SpreadLeaderships(ctx context.Context) {
 	}
 	for _, id := range own {
 		for _, m := range b.dir.Identity().Members {
-			if led[m.ID]+2 > led[b.cfg.ID] || !b.peers.CanTakeOver(m.ID, id) {
+			if led[m.ID]+2 > led[b.cfg.ID] || !b.peers.CanTakeOver(m.ID, id) || !b.links.IsAsFit(m.ID) {
 				continue
 			}
 			b.cfg.Log.Info("transferring leadership to balance the groups", "group", id, "to", m.ID)

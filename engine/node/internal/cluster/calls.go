@@ -8,10 +8,13 @@ const (
 	callMembers    = "members"
 	callReplicaSet = "replica_set"
 	callRaise      = "raise"
+	callLinks      = "links"
 )
 
 // Handlers returns the calls that this package answers.
-func Handlers(fm *Formation, b *Balancer, ms *Membership, lc *LayoutController, up *Upgrader) rpc.Handlers {
+func Handlers(
+	lp *LinkProber, fm *Formation, b *Balancer, ms *Membership, lc *LayoutController, up *Upgrader,
+) rpc.Handlers {
 	return rpc.Handlers{
 		rpc.CallForm:   rpc.NewHandler(rpc.WithEmptyAnswer(fm.servePromise)),
 		rpc.CallFormed: rpc.NewHandler(rpc.WithEmptyAnswer(fm.serveFormed)),
@@ -19,5 +22,6 @@ func Handlers(fm *Formation, b *Balancer, ms *Membership, lc *LayoutController, 
 		callMembers:    rpc.NewHandler(ms.serveChange),
 		callReplicaSet: rpc.NewHandler(lc.serveReplicaSet),
 		callRaise:      rpc.NewHandler(rpc.WithEmptyAnswer(up.serveRaise)),
+		callLinks:      rpc.NewHandler(lp.serveLinks),
 	}
 }

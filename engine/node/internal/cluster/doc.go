@@ -1,6 +1,7 @@
 // Package cluster forms a cluster of nodes and keeps it together.
 //
 //   - The [Prober] exchanges hellos with the other nodes, and [Absences] tells their stops from their failures.
+//   - The [LinkProber] finds out which nodes and Kafka brokers each member reaches.
 //   - [Formation] makes this node a member, and [Readiness] says whether it can decide.
 //   - [Membership] decides who joins and leaves, and the [LayoutController] where the replicas live.
 //     The [Reconciler] carries both out.
@@ -10,7 +11,7 @@
 // from the list of members in the first group, so whoever leads next continues it. The package never opens or
 // deletes a replica: package supervision follows what is decided here.
 //
-// [Prober.Run], [Prober.AnnounceChanges] and [Reconciler.Run] wait for the goroutines that they start.
+// [Prober.Run], [Prober.AnnounceChanges], [LinkProber.Run] and [Reconciler.Run] wait for their goroutines.
 // Formation.initMu is held throughout an init, and so comes before every other lock of the node.
 //
 // Start at [Formation] and [Membership].

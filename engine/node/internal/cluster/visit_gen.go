@@ -60,6 +60,32 @@ func (x *formRequest) Visit(v state.Visitor) {
 	}
 }
 
+func (x *linksRequest) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bytes(x.Padding))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bytes(&x.Padding)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Padding))
+	} else {
+		v.Bytes("padding", &x.Padding)
+	}
+}
+
+func (x *linksAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Report).Bytes(x.Padding))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "report", &x.Report)
+		d.Fields(1).Bytes(&x.Padding)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Padding)).AddStruct(true, &x.Report)
+	} else {
+		state.VisitStruct(v, "report", &x.Report)
+		v.Bytes("padding", &x.Padding)
+	}
+}
+
 func (x *membersRequest) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Action).String(x.Node).String(x.Peer).Bool(x.Force))

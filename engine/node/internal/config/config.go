@@ -106,6 +106,9 @@ type Config struct {
 	// NewFetcher makes a connection for reading. It is nil on a node without
 	// inputs; then only Submit brings events in.
 	NewFetcher func() (connectors.Fetcher, error)
+	// NewBrokerProbe makes the connections that test this node's links to Kafka. If it is nil, only the links between
+	// nodes decide where leadership goes.
+	NewBrokerProbe func() (BrokerProbe, error)
 	// NewSink makes the connection that delivers a group's records.
 	NewSink func(o SinkOptions) (connectors.Sink, error)
 	Decoder connectors.Decoder
@@ -167,6 +170,15 @@ type SinkOptions struct {
 	Incarnation uint64
 	Group       int
 	Groups      int
+}
+
+// BrokerProbe checks which Kafka brokers respond to this node. It must be safe for concurrent use.
+type BrokerProbe interface {
+	// ListBrokers returns the ids of the brokers that Kafka considers alive.
+	ListBrokers(ctx context.Context) ([]int32, error)
+	// PingBroker waits for one response of a broker.
+	PingBroker(ctx context.Context, id int32) error
+	Close()
 }
 
 // WithDefaults fills in the documented defaults.

@@ -1,5 +1,5 @@
 // Package roster is what a node knows of its cluster: whether it is a member ([Gate]), and what each of the
-// others last said of itself ([Peers], [Hello]).
+// others last said of itself ([Peers], [Hello]), and which links work ([Links]).
 //
 // A report is trusted only while it is fresh, and the list of members is only ever replaced by a higher version.
 //

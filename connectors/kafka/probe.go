@@ -1,0 +1,54 @@
+package kafka
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// A Probe checks which brokers respond to this process. It has its own connections, so that its requests never wait
+// behind a fetch or a transaction. It needs no ACL, and is safe for concurrent use.
+type Probe struct{ client *kgo.Client }
+
+// NewProbe prepares a probe. Nothing is dialled before the first call.
+func NewProbe(cfg Config) (*Probe, error) {
+	if err := cfg.Validate(); err != nil {
+		return nil, err
+	}
+	cfg = cfg.withDefaults()
+	client, err := cfg.newClient()
+	if err != nil {
+		return nil, err
+	}
+	return &Probe{client: client}, nil
+}
+
+// ListBrokers returns the ids of the brokers that Kafka considers alive.
+func (p *Probe) ListBrokers(ctx context.Context) ([]int32, error) {
+	req := kmsg.NewPtrMetadataRequest()
+	req.Topics = []kmsg.MetadataRequestTopic{} // nil would ask for all topics
+	resp, err := req.RequestWith(ctx, p.client)
+	if err != nil {
+		return nil, fmt.Errorf("list brokers: %w", err)
+	}
+	ids := make([]int32, len(resp.Brokers))
+	for i, b := range resp.Brokers {
+		ids[i] = b.NodeID
+	}
+	return ids, nil
+}
+
+// PingBroker sends one small request to a broker and waits for the response.
+func (p *Probe) PingBroker(ctx context.Context, id int32) error {
+	req := kmsg.NewPtrMetadataRequest()
+	req.Topics = []kmsg.MetadataRequestTopic{}
+	if _, err := p.client.Broker(int(id)).Request(ctx, req); err != nil {
+		return fmt.Errorf("ping broker %d: %w", id, err)
+	}
+	return nil
+}
+
+// Close ends the connections.
+func (p *Probe) Close() { p.client.Close() }
