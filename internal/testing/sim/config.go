@@ -44,6 +44,8 @@ type Config struct {
 	Resizes bool
 	// Heals changes what follows the doubling of Resizes: a node is briefly away, one is cut off from the first group's leader, and one is lost.
 	Heals bool
+	// Cuts silently breaks one link after the other, between two nodes or between a node and Kafka. It implies Calm.
+	Cuts bool
 	// Outage, if set, takes the whole cluster down once.
 	Outage *Outage
 	// Warmup is how long after the start no fault is injected, so that a workload can set its policies.
@@ -79,7 +81,7 @@ func (c Config) withDefaults() Config {
 	c.Content = cmp.Or(c.Content, c.Seed)
 	c.ReplayCommand = cmp.Or(c.ReplayCommand, fmt.Sprintf("go run ./cmd/anabranch sim --seed %d --groups %d", c.Seed, c.Groups))
 	c.Calm = c.Calm || c.Restores > 0
-	return c.withOutage()
+	return c.withOutage().withCuts()
 }
 
 // ShardingOf reserves shards for every other content, if the plan has stages that decide together. The other
@@ -109,6 +111,9 @@ func (c Config) validate() error {
 	}
 	if c.Restores > 0 && (c.Lossy || c.Regroups || c.Resizes || c.Outage != nil) {
 		faults = append(faults, "restores go with no recoveries, regroupings, resizing or outage")
+	}
+	if c.Cuts && (c.Replicas < 3 || c.Lossy || c.Regroups || c.Resizes || c.Restores > 0 || c.Outage != nil) {
+		faults = append(faults, "cuts need three replicas or more, and no recoveries, regroupings, resizing, restores or outage")
 	}
 	if len(faults) > 0 {
 		return fmt.Errorf("sim: %s", strings.Join(faults, "; "))

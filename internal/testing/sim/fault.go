@@ -28,11 +28,12 @@ const (
 	Recoveries     = "recoveries" // of a cluster that has lost most of its nodes
 	Regroups       = "regroups"   // restores into another number of groups
 	Resizes        = "resizes"    // nodes join, a zone is lost, nodes leave
+	Links          = "links"      // one link at a time is cut, between two nodes or to Kafka
 )
 
 // FaultKinds lists all kinds of faults.
 func FaultKinds() []string {
-	return []string{Crashes, Elections, Tails, Installs, Halts, Stalls, Clocks, Brokers, Topics, Networks, Moves, Upgrades, Twins, ProgressLosses, Outages, Recoveries, Regroups, Resizes}
+	return []string{Crashes, Elections, Tails, Installs, Halts, Stalls, Clocks, Brokers, Topics, Networks, Moves, Upgrades, Twins, ProgressLosses, Outages, Recoveries, Regroups, Resizes, Links}
 }
 
 func (w *world) isDisabled(kind string) bool { return slices.Contains(w.cfg.Without, kind) }
@@ -157,9 +158,9 @@ func (l *leadership) leapClock() {
 }
 
 // healFaults ends all faults once the workload's delayed inputs have arrived and the cluster
-// is resized or restored. All work must then finish.
+// is resized or restored, and the last cut is over. All work must then finish.
 func (w *world) healFaults() {
-	if w.kafka.delayed > 0 || w.isResizing() || w.archive.isRestoring() {
+	if w.kafka.delayed > 0 || w.isResizing() || w.archive.isRestoring() || w.cuts.isActive() {
 		w.runAfter(100*state.Millisecond, w.healFaults)
 		return
 	}

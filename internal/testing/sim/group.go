@@ -76,7 +76,11 @@ func (g *group) electLeader() {
 		g.w.runAfter(100*state.Millisecond, g.electLeader)
 		return
 	}
-	r := living[g.w.rng.IntN(len(living))]
+	g.beginTerm(living[g.w.rng.IntN(len(living))])
+}
+
+// beginTerm makes a replica the leader of a new term.
+func (g *group) beginTerm(r *replica) {
 	if old := g.leader; old != nil {
 		g.w.countPath("leader changed")
 		if old.alive {

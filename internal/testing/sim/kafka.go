@@ -223,6 +223,9 @@ func (rd *reader) fetchRecords() {
 	w, p := rd.l.w, rd.p
 	f := connectors.Fetch{Partition: p.id, From: rd.position, Position: rd.position, Stable: p.stable}
 	switch {
+	case w.cuts.separates(rd.l.r.id, brokerEnd):
+		rd.scheduleFetch(200 * state.Millisecond)
+		return
 	case w.faultOneIn(200):
 		w.countPath("fetch lost")
 		rd.scheduleFetch(w.randomTime(state.Millisecond, 50*state.Millisecond))

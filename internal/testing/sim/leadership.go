@@ -105,7 +105,7 @@ func (l *leadership) handleApplied(own bool, out *core.Output) {
 	}
 	if own {
 		for _, ack := range out.LaneAcks {
-			l.w.sendLaneAck(ack)
+			l.w.sendLaneAck(l.r.id, ack)
 		}
 		l.w.clients.handleReplies(out.Replies)
 	}
@@ -136,7 +136,7 @@ func (l *leadership) driveMachines() {
 	}
 	for _, lane := range l.machines.Lanes.NextBatches(l.now()) {
 		l.countResends(lane)
-		l.w.sendLane(lane)
+		l.w.sendLane(l.r.id, lane)
 	}
 	if l.machines.Proposer.IsThrottled() {
 		l.w.countPath("back-pressure")

@@ -50,8 +50,8 @@ func (w *world) presumedLeader(group int) *leadership {
 	return nil
 }
 
-// sendLane encodes lane messages and sends them to the leader of another group.
-func (w *world) sendLane(lane *core.Lane) {
+// sendLane encodes lane messages and sends them from a node to the leader of another group.
+func (w *world) sendLane(node int, lane *core.Lane) {
 	bytes, err := w.codec.Append(nil, w.levelInForce(), lane)
 	if err != nil {
 		w.failf("encode lane: %w", err)
@@ -64,7 +64,7 @@ func (w *world) sendLane(lane *core.Lane) {
 			to = w.previousGroup[lane.To]
 		}
 		l := w.presumedLeader(to)
-		if l == nil {
+		if l == nil || w.cuts.drops(node, l.r.id) {
 			return
 		}
 		got := new(core.Lane)
@@ -112,9 +112,9 @@ func (g *group) countLaneOutcomes(e *core.Entry, out *core.Output) {
 }
 
 // sendLaneAck tells the sender of lane messages how far they are applied.
-func (w *world) sendLaneAck(a core.LaneAck) {
+func (w *world) sendLaneAck(node int, a core.LaneAck) {
 	w.sendMessage("lane acknowledgement", func() {
-		if l := w.presumedLeader(w.groupOf(state.Shard(a.From))); l != nil {
+		if l := w.presumedLeader(w.groupOf(state.Shard(a.From))); l != nil && !w.cuts.drops(node, l.r.id) {
 			l.machines.HandleLaneAck(a, l.now())
 			l.driveMachines()
 		}

@@ -41,7 +41,7 @@ func (w *world) askGroups(by *leadership, rounds *leader.Pacer) {
 			delay += w.randomTime(0, 100*state.Millisecond)
 		}
 		w.runAfter(delay, func() {
-			if l := g.leader; l.isActive() {
+			if l := g.leader; l.isActive() && !w.cuts.separates(by.r.id, l.r.id) {
 				a := l.machines.AnswerPace(&q, l.now())
 				answers[id] = &a
 				l.driveMachines()

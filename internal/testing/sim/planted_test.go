@@ -62,6 +62,15 @@ func TestPlantedBugsOfHealing(t *testing.T) {
 	expectSymptoms(t, planted.HealingBugs, symptoms, runHealing)
 }
 
+func TestPlantedBugsOfLinks(t *testing.T) {
+	symptoms := map[string]string{
+		"fitness: links between nodes are ignored":           "decisions have not resumed",
+		"fitness: a shared outage counts against the leader": "Kafka was down for all nodes",
+		"fitness: the balancer ignores broken links":         "still changes its leader",
+	}
+	expectSymptoms(t, planted.LinkBugs, symptoms, runCuts)
+}
+
 func expectSymptoms(t *testing.T, bugs []string, symptoms map[string]string, run func(seed uint64) (*sim.Report, error)) {
 	for _, bug := range bugs {
 		t.Run(bug, func(t *testing.T) {

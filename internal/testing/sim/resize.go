@@ -61,6 +61,9 @@ func (w *world) stretch(d, factor state.Time) state.Time {
 	if w.isResizing() {
 		return d * factor
 	}
+	if w.cfg.Cuts && factor == inputStretch {
+		return d * cutStretch
+	}
 	if w.archive.isRestoring() && factor == inputStretch { // the input must last through the restores too
 		return d * factor
 	}

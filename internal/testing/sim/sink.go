@@ -24,6 +24,9 @@ type output struct {
 // slots is the number of transactional ids of a group.
 const slots = 4
 
+// sinkTimeout is how long a sink waits for a broker that does not respond.
+const sinkTimeout = 10 * state.Second
+
 var errBroker = errors.New("broker not available")
 
 // producer is a leader's handle on the transactional ids: the epochs it got.
@@ -62,6 +65,8 @@ func (l *leadership) initSlot(out *output, slot int, op leader.Op) {
 		switch {
 		case l.r.restarts != life:
 			return // the process is gone
+		case l.w.cuts.separates(l.r.id, brokerEnd):
+			l.w.runAfter(sinkTimeout, func() { l.handleSinkOpened(leader.Progress{}, errBroker) })
 		case l.w.brokerFails(60), l.w.now < l.w.kafka.downUntil:
 			l.w.countPath("sink could not be opened")
 			l.handleSinkOpened(leader.Progress{}, errBroker)
@@ -121,6 +126,13 @@ func (l *leadership) sendTransaction(op leader.Op) {
 		switch refusal := l.w.refuseRecords(&out.refusals, op.Records); {
 		case refusal != nil:
 			answer(back, 0, refusal)
+		case l.w.cuts.drops(l.r.id, brokerEnd):
+			answer(sinkTimeout, 0, connectors.ErrMaybe)
+		case l.w.cuts.drops(brokerEnd, l.r.id):
+			if _, err := commit(); err == nil {
+				l.w.countPath("transaction commits, and its response is dropped")
+			}
+			answer(sinkTimeout, 0, connectors.ErrMaybe)
 		case l.w.brokerFails(60), l.w.now < l.w.kafka.downUntil:
 			l.w.countPath("transaction failed")
 			answer(back, 0, errBroker)

@@ -37,6 +37,7 @@ type world struct {
 	groups         []*group
 	cluster        *cluster  // nil: every node holds every group
 	archive        *archiver // nil without restores
+	cuts           *cuts     // nil without [Config.Cuts]
 	clients        clients
 	report         *Report
 	errs           []error
@@ -167,6 +168,7 @@ func (w *world) scheduleFirstSteps() {
 	w.scheduleRecoveries()
 	w.scheduleRegroups()
 	w.scheduleResizes()
+	startCuts(w)
 	startArchive(w)
 }
 
@@ -211,6 +213,7 @@ func (w *world) tracef(format string, args ...any) {
 // produceInputs polls the workload until it is exhausted, then schedules healing.
 func (w *world) produceInputs() {
 	if more := w.workload.Produce(w.content, w.now, w.routeInput); !more {
+		w.cuts.endInput()
 		w.runAfter(w.randomTime(state.Second, 3*state.Second), w.healFaults)
 		return
 	}

@@ -81,6 +81,13 @@ func Run(cfg sim.Config, actions int) (*sim.Report, error) {
 		}
 		report.Add(healed)
 	}
+	if cfg.Seed%16 == 11 && !slices.Contains(cfg.Without, sim.Links) {
+		cut, err := runWithCuts(cfg, actions)
+		if err != nil {
+			return cut, fmt.Errorf("shop whose links are cut: %w", err)
+		}
+		report.Add(cut)
+	}
 	if cfg.Seed%2 == 1 || slices.Contains(cfg.Without, sim.Recoveries) {
 		return report, nil
 	}
@@ -114,6 +121,16 @@ func RunResized(cfg sim.Config, actions int) (*sim.Report, error) {
 		return nil, err
 	}
 	cfg.Resizes = true
+	return sim.Run(cfg, shop, shop.Check)
+}
+
+// runWithCuts simulates the shop while one link after the other is cut. All its checks still hold.
+func runWithCuts(cfg sim.Config, actions int) (*sim.Report, error) {
+	shop, err := New(actions)
+	if err != nil {
+		return nil, err
+	}
+	cfg.Cuts = true
 	return sim.Run(cfg, shop, shop.Check)
 }
 
