@@ -70,6 +70,8 @@ type RawRecord struct {
 	Partition int32
 	// Time is the Kafka timestamp. It is the event time of a tombstone, and of a CloudEvent without one.
 	Time state.Time
+	// IsAppendTime says that the broker set Time, and not the producer.
+	IsAppendTime bool
 	// Unpacked is set by a [Decoder] that expands Value: the bytes that budgets should count.
 	Unpacked int
 	// OnUnknown, if set, is called by a [Decoder] with each field that it ignores in the event that it emits next.

@@ -132,6 +132,8 @@ type Topic struct {
 	Optional bool
 	// Together inputs are read by the group of the stages that decide together; see [TogetherTopics].
 	Together bool
+	// Resent outputs get their missing records again after a switch to a mirror of Kafka; see [ResentOutput].
+	Resent bool
 }
 
 // Input finds the input for an event type, or nil.

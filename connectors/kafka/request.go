@@ -192,6 +192,7 @@ func rawRecord(r *kgo.Record) connectors.RawRecord {
 		return raw
 	}
 	raw.Key, raw.Value, raw.Time = r.Key, r.Value, state.TimeOf(r.Timestamp)
+	raw.IsAppendTime = r.Attrs.TimestampType() == 1
 	if len(r.Headers) > 0 {
 		raw.Headers = make([]connectors.Header, len(r.Headers))
 		for i, h := range r.Headers {

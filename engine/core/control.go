@@ -25,6 +25,12 @@ func (c *Core) applyControl(k *Control) {
 		r.Code = c.ingester.closePartition(k)
 	case ControlTopics:
 		r.Code = c.topicList.replaceTopics(k.Topics)
+	case ControlBind:
+		r.Code = c.kafka.bindCluster(k.Kafka)
+	case ControlSwitch:
+		r.Code = c.kafka.switchCluster(k.Kafka)
+	case ControlResend:
+		r.Code = c.outbox.copies.setWindow(state.Time(k.To))
 	case ControlGap:
 		r.Code = c.inputs.acceptGap(k)
 	case ControlMove:

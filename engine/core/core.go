@@ -27,6 +27,7 @@ type Core struct {
 	inputs      *inputs
 	lanes       *lanes
 	outbox      *outbox
+	kafka       *kafkaBinding
 	watermarks  *watermarks
 	agenda      *agenda.Agenda
 	timers      *timers
@@ -135,6 +136,7 @@ func (c *Core) loadParts() {
 	c.inputs = newInputs(t, c.placement)
 	c.lanes = loadLanes(t, c.placement)
 	c.outbox = newOutbox(t, c.placement, group.Position, group.Progress)
+	c.kafka = &kafkaBinding{t, c.outbox}
 	c.watermarks = loadWatermarks(t, c.placement, c.inputs, c.lanes)
 	c.agenda = agenda.Load(t.store, t.groupShard)
 	c.timers = newTimers(t, c.placement, c.watermarks, c.agenda)
@@ -192,6 +194,7 @@ func (c *Core) commitEntry() {
 	c.timers.flushQueues()
 	c.conflater.flushEntry()
 	c.outbox.flushEntry()
+	c.outbox.copies.flushEntry()
 	t.groupCell.Set(tabGroup, "", &groupRow{t.logTime, c.outbox.position, c.outbox.progress, c.conflater.due}, 0)
 	t.store.Commit(t.index)
 }

@@ -54,6 +54,8 @@ type Range struct {
 	Events    []operators.Event `v:"events"`
 
 	IsDelayed bool `v:"delayed" since:"feature.DelayedOrders" rare:"true"` // see [operators.IsDelayed]
+	// Bookmark describes the records that have events or a mark. It is nil if there are none.
+	Bookmark *Bookmark `v:"bookmark" since:"feature.KafkaFailover" rare:"true"`
 }
 
 // Command is an event submitted by the API instead of a Kafka partition,
@@ -155,6 +157,9 @@ const (
 	ControlClose   = "close"   // stop reading a partition
 	ControlPause   = "pause"   // finish what was begun, and decide nothing more; see pause.go
 	ControlResume  = "resume"  // end a pause
+	ControlBind    = "bind"    // record the Kafka cluster to which the group delivers
+	ControlSwitch  = "switch"  // deliver to another Kafka cluster
+	ControlResend  = "resend"  // set the resend window to To
 )
 
 // Control is a command to the core from an administrator or the node.
@@ -175,4 +180,7 @@ type Control struct {
 	Members    *Members         `v:"members"`                                      // members: the new list
 	Level      uint64           `v:"level"`                                        // raise: the level from the next entry on
 	Topics     *Topics          `v:"topics" since:"feature.GoingLive" rare:"true"` // topics: the new list
+
+	Kafka  *KafkaSwitch `v:"kafka" since:"feature.KafkaFailover" rare:"true"`  // bind and switch
+	Resume *Resume      `v:"resume" since:"feature.KafkaFailover" rare:"true"` // open: if the partition is a mirror
 }

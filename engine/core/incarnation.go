@@ -3,8 +3,8 @@ package core
 import "anabranch.dev/internal/lib/planted"
 
 // BeginIncarnation turns the state into the first state of a new incarnation of the cluster,
-// as if by an entry at index. It ends a pause, and resets the offset in the progress topic and, with
-// [LanesRestart], everything that refers to another group's log, whose end may be lost.
+// as if by an entry at index. It ends a pause, and resets the Kafka cluster, the offset in the progress topic
+// and, with [LanesRestart], everything that refers to another group's log, whose end may be lost.
 //
 // Call it once, after applying every entry that is to be kept; entries held by a halt are
 // dropped. The core belongs to the old incarnation and must not be used afterwards.
@@ -22,6 +22,7 @@ func (c *Core) BeginIncarnation(index uint64, mode LaneMode) {
 		}
 	}
 	c.outbox.resetProgress()
+	c.kafka.releaseCluster()
 	c.scheduler.setPaused(false)
 	c.commitEntry()
 	c.txn.endEntry()

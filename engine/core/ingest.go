@@ -55,6 +55,9 @@ func (in *ingester) applyRange(r *Range) {
 	if planted.Is("core: position one short") && len(r.Events) > 0 {
 		next--
 	}
+	if r.Bookmark != nil && in.level >= feature.KafkaFailover {
+		p.moveBookmark(r.Bookmark, in.logTime)
+	}
 	p.advanceTo(next, events)
 }
 

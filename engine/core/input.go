@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -37,6 +38,11 @@ type positionRow struct {
 	Idle      bool       `v:"idle"`
 	Gap       string     `v:"gap"` // the last gap, with its reason
 	Closed    bool       `v:"closed" since:"feature.GoingLive" rare:"true"`
+
+	// These are described at [PartitionState]. Bookmark is never changed in place, because the store shares it.
+	Bookmark *Bookmark  `v:"bookmark" since:"feature.KafkaFailover" rare:"true"`
+	ReadAt   state.Time `v:"read_at" since:"feature.KafkaFailover" rare:"true"`
+	IDShift  int64      `v:"id_shift" since:"feature.KafkaFailover" rare:"true"`
 }
 
 type position struct {
@@ -49,6 +55,16 @@ type position struct {
 
 func (p *position) advanceTo(next, events int64) {
 	p.Next, p.Events, p.dirty = next, p.Events+events, true
+}
+
+// moveBookmark follows records that were applied at a log time.
+func (p *position) moveBookmark(records *Bookmark, now state.Time) {
+	moved := new(Bookmark)
+	if p.Bookmark != nil {
+		*moved = *p.Bookmark
+	}
+	moved.Append(records)
+	p.Bookmark, p.ReadAt, p.dirty = moved, now, true
 }
 
 func (p *position) setEventClock(high state.Time, idle bool) {
@@ -151,6 +167,9 @@ func (in *inputs) openPartition(k *Control) (code string) {
 	if p := in.byPartition[*k.Partition]; p != nil {
 		if p.Closed {
 			p.Closed = false
+			if k.From > p.Next || k.Resume != nil {
+				in.noteStart(&p.positionRow, k)
+			}
 			p.advanceTo(max(p.Next, k.From), 0)
 			in.joinEventClock(p)
 		}
@@ -162,8 +181,24 @@ func (in *inputs) openPartition(k *Control) (code string) {
 			row.Next = max(row.Next, old.Next)
 		}
 	}
+	in.noteStart(&row, k)
 	in.addPosition(&position{positionRow: row, key: k.Partition.String(), shard: shard, dirty: true})
 	return ""
+}
+
+// noteStart records what came before the offset at which a partition is opened.
+func (in *inputs) noteStart(row *positionRow, k *Control) {
+	switch r := k.Resume; {
+	case in.level < feature.KafkaFailover:
+	case r != nil:
+		row.Bookmark, row.ReadAt, row.IDShift = new(r.Bookmark), r.ReadAt, r.IDShift
+		row.High, row.Idle = min(r.High, in.logTime), r.Idle
+	default:
+		row.Bookmark, row.ReadAt = nil, in.logTime
+		if k.Reason != "" {
+			row.Gap = fmt.Sprintf("before %d, %s", k.From, k.Reason)
+		}
+	}
 }
 
 // acceptGap steps over offsets that Kafka no longer has.

@@ -20,6 +20,7 @@ import (
 type outbox struct {
 	*txn
 	placement *placement
+	copies    *outboxCopies
 
 	shards         []shardOutbox
 	position       uint64 // of the last record
@@ -68,6 +69,7 @@ func estimateSize(r *operators.Record) int64 { return 512 + int64(len(r.Key)) + 
 
 func newOutbox(t *txn, p *placement, position uint64, progress int64) *outbox {
 	o := &outbox{txn: t, placement: p, shards: make([]shardOutbox, t.cfg.totalShards()), position: position, progress: progress}
+	o.copies = loadOutboxCopies(t)
 	o.loadHeads()
 	return o
 }
@@ -165,6 +167,7 @@ func (o *outbox) closeBlock() {
 	clear(o.open)
 	o.open, o.openBytes = o.open[:0], 0
 	o.cellOf(o.groupShard).Set(tabOutboxBlock, o.openUse.row, &outboxBlock{records}, 0)
+	o.copies.addBlock(records)
 	o.out.Records = append(o.out.Records, records...)
 }
 
@@ -191,6 +194,9 @@ func (o *outbox) applyAck(a *Ack) {
 		if next := s.unacked[count].block; next != nil {
 			o.cellOf(o.groupShard).Delete(tabOutboxBlock, next.row)
 		}
+	}
+	if count <= len(s.unacked) && s.unacked[count-1].block != nil {
+		o.copies.trimBehind(s.unacked[count-1].block.time, count)
 	}
 	o.releaseOldest(s, count)
 	s.Acked = a.Through

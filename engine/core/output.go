@@ -25,6 +25,7 @@ type Output struct {
 	Paused   bool  // set while the group is paused
 	Rewound  bool  // log time was set back
 	Members  bool  // the list of the cluster's nodes has changed
+	Switched bool  // delivery has moved to another Kafka cluster
 	Overdue  bool  // timers are left for the next entry, after going live
 
 	Peak      Peak // of the work of the entry's messages

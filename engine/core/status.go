@@ -39,6 +39,7 @@ func (c *Core) NextTimer() state.Time {
 		return c.txn.logTime
 	}
 	timer := duetime.Earlier(c.timers.nextLogClockDue(), c.timers.nextOrderedDue())
+	timer = duetime.Earlier(timer, c.outbox.copies.nextDue())
 	return duetime.Earlier(timer, duetime.Earlier(c.conflater.nextTick(), c.erasures.search.nextDue()))
 }
 
@@ -50,6 +51,15 @@ type PartitionState struct {
 	High                                     state.Time
 	Idle                                     bool
 	Gap                                      string
+
+	// Bookmark describes the applied records, also those of the partitions that this one replaces.
+	Bookmark Bookmark
+	// ReadAt is the log time at which the last of those records was applied, or else at which the partition was opened.
+	// It is 0 if neither has happened since feature.KafkaFailover.
+	ReadAt state.Time
+	// IDShift is added to an offset before an event's id is made of it. Ids so continue across a switch to a mirror,
+	// where they could otherwise repeat the ids of other records.
+	IDShift int64
 }
 
 // Partitions lists the open input partitions whose positions this group keeps.
@@ -60,6 +70,9 @@ func (c *Core) Partitions() []PartitionState {
 			continue
 		}
 		s := PartitionState{Partition: p.Partition, Next: p.Next, Events: p.Events, High: p.High, Idle: p.Idle, Gap: p.Gap}
+		if s.ReadAt, s.IDShift = p.ReadAt, p.IDShift; p.Bookmark != nil {
+			s.Bookmark = *p.Bookmark
+		}
 		if k := c.outcomes.counters[p.key]; k != nil {
 			s.Applied, s.Duplicates, s.DeadLetters = k.Applied, k.Duplicates, k.DeadLetters
 		}
@@ -96,6 +109,12 @@ func (c *Core) LastPosition() uint64 { return c.outbox.position }
 
 // ProgressOffset returns where a new leader starts reading the progress partition.
 func (c *Core) ProgressOffset() int64 { return c.outbox.progress }
+
+// KafkaBinding returns what the group has recorded about its Kafka.
+func (c *Core) KafkaBinding() KafkaBinding { return c.kafka.readBinding() }
+
+// ResendWindow returns for how long the group keeps copies of delivered records; see [VisitCopies].
+func (c *Core) ResendWindow() state.Time { return c.outbox.copies.head.Window }
 
 // OutboxRange returns the last acknowledged and the last assigned number of a shard's outbox.
 func (c *Core) OutboxRange(shard state.Shard) (acked, end uint64) {

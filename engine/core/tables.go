@@ -27,7 +27,8 @@ func Tables(plan *topology.Plan) []*state.Table {
 		tabTimer, keymeta.TabLegacy, tabMembers, tabTopics, tabGoingLive, tabPaused, tabLevel, tabErased, tabErasing,
 		tabOutboxBlock, tabOutboxHeads, tabConflateBlock, tabDecisionBlock, keymeta.TabCell,
 	}, agenda.Tables(), timerqueue.Tables(), []*state.Table{tabBurst, tabSoughtName, tabSearchHead, tabErasedName, tabLastChange, tabFounded},
-		[]*state.Table{changelog.TabRun, changelog.TabMark, tabLaneSent, tabLaneAcked, tabInboxApplied})
+		[]*state.Table{changelog.TabRun, changelog.TabMark, tabLaneSent, tabLaneAcked, tabInboxApplied},
+		[]*state.Table{tabKafka, tabCopiesHead, tabCopy})
 }
 
 // expiringTables lists the tables with a lifetime, by the stage whose cells hold them.

@@ -8,6 +8,39 @@ import (
 	statecodec "anabranch.dev/state/codec"
 )
 
+func (x *Bookmark) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Uint(x.Hash).Int(int64(x.Latest)).Int(int64(x.Behind)).Int(x.Run).Int(x.Records))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Uint(&x.Hash).Int((*int64)(&x.Latest)).Int((*int64)(&x.Behind)).Int(&x.Run).Int(&x.Records)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(45)
+	} else {
+		v.Uint("hash", &x.Hash)
+		v.Time("latest", &x.Latest)
+		v.Time("behind", &x.Behind)
+		v.Int("run", &x.Run)
+		v.Int("records", &x.Records)
+	}
+}
+
+func (x *Resume) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Struct(e, &x.Bookmark).Int(int64(x.ReadAt)).Int(x.IDShift).Int(int64(x.High)).Bool(x.Idle))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "bookmark", &x.Bookmark)
+		d.Fields(4).Int((*int64)(&x.ReadAt)).Int(&x.IDShift).Int((*int64)(&x.High)).Bool(&x.Idle)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(33).AddStruct(true, &x.Bookmark)
+	} else {
+		state.VisitStruct(v, "bookmark", &x.Bookmark)
+		v.Time("read_at", &x.ReadAt)
+		v.Int("id_shift", &x.IDShift)
+		v.Time("high", &x.High)
+		v.Bool("idle", &x.Idle)
+	}
+}
+
 func (x *broadcastPosition) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Uint(x.Shard).Uint(x.Number))
@@ -224,8 +257,11 @@ func (x *Range) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Struct(e, &x.Partition).Int(x.From).Int(x.To).Int(int64(x.Time)).
 			Structs(e, len(x.Events), func(i int) state.Visitable { return &x.Events[i] }))
-		if e.Level() >= feature.DelayedOrders && (x.IsDelayed) {
+		if e.Level() >= feature.DelayedOrders && (x.IsDelayed || x.Bookmark != nil) {
 			e.End(e.Fields(1).Bool(x.IsDelayed))
+		}
+		if e.Level() >= feature.KafkaFailover && (x.Bookmark != nil) {
+			e.End(e.Fields(1).Optional(e, x.Bookmark != nil, x.Bookmark))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "partition", &x.Partition)
@@ -234,10 +270,16 @@ func (x *Range) Visit(v state.Visitor) {
 		if d.Level() >= feature.DelayedOrders && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.IsDelayed)
 		}
+		if d.Level() >= feature.KafkaFailover && d.VisitsRare(false) {
+			state.VisitOptional(v, "bookmark", &x.Bookmark)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(37).AddStruct(true, &x.Partition).AddStructs(len(x.Events), func(i int) state.Visitable { return &x.Events[i] })
-		if b.Level() >= feature.DelayedOrders && (x.IsDelayed) {
+		if b.Level() >= feature.DelayedOrders && (x.IsDelayed || x.Bookmark != nil) {
 			b.Add(1)
+		}
+		if b.Level() >= feature.KafkaFailover && (x.Bookmark != nil) {
+			b.Add(5).AddStruct(x.Bookmark != nil, x.Bookmark)
 		}
 	} else {
 		state.VisitStruct(v, "partition", &x.Partition)
@@ -245,8 +287,11 @@ func (x *Range) Visit(v state.Visitor) {
 		v.Int("to", &x.To)
 		v.Time("time", &x.Time)
 		state.VisitStructs(v, "events", &x.Events)
-		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed) {
+		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed || x.Bookmark != nil) {
 			v.Bool("delayed", &x.IsDelayed)
+		}
+		if v.Level() >= feature.KafkaFailover && state.VisitsRare(v, x.Bookmark != nil) {
+			state.VisitOptional(v, "bookmark", &x.Bookmark)
 		}
 	}
 }
@@ -402,8 +447,11 @@ func (x *Control) Visit(v state.Visitor) {
 		e.End(e.Fields(15).String(x.ID).String(x.Kind).Optional(e, x.Partition != nil, x.Partition).Int(x.From).Int(x.To).String(x.Reason).String(x.DeadLetter).
 			Optional(e, x.Event != nil, x.Event).Uint(x.Index).Uint(x.Message).Uint(x.Shard).Uint(x.Group).Uint(x.Move).Optional(e, x.Members != nil, x.Members).
 			Uint(x.Level))
-		if e.Level() >= feature.GoingLive && (x.Topics != nil) {
+		if e.Level() >= feature.GoingLive && (x.Topics != nil || x.Kafka != nil || x.Resume != nil) {
 			e.End(e.Fields(1).Optional(e, x.Topics != nil, x.Topics))
+		}
+		if e.Level() >= feature.KafkaFailover && (x.Kafka != nil || x.Resume != nil) {
+			e.End(e.Fields(2).Optional(e, x.Kafka != nil, x.Kafka).Optional(e, x.Resume != nil, x.Resume))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.ID).String(&x.Kind)
@@ -416,11 +464,18 @@ func (x *Control) Visit(v state.Visitor) {
 		if d.Level() >= feature.GoingLive && d.VisitsRare(false) {
 			state.VisitOptional(v, "topics", &x.Topics)
 		}
+		if d.Level() >= feature.KafkaFailover && d.VisitsRare(false) {
+			state.VisitOptional(v, "kafka", &x.Kafka)
+			state.VisitOptional(v, "resume", &x.Resume)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(107+len(x.ID)+len(x.Kind)+len(x.Reason)+len(x.DeadLetter)).AddStruct(x.Partition != nil, x.Partition).AddStruct(x.Event != nil, x.Event).
 			AddStruct(x.Members != nil, x.Members)
-		if b.Level() >= feature.GoingLive && (x.Topics != nil) {
+		if b.Level() >= feature.GoingLive && (x.Topics != nil || x.Kafka != nil || x.Resume != nil) {
 			b.Add(5).AddStruct(x.Topics != nil, x.Topics)
+		}
+		if b.Level() >= feature.KafkaFailover && (x.Kafka != nil || x.Resume != nil) {
+			b.Add(10).AddStruct(x.Kafka != nil, x.Kafka).AddStruct(x.Resume != nil, x.Resume)
 		}
 	} else {
 		v.String("id", &x.ID)
@@ -438,8 +493,12 @@ func (x *Control) Visit(v state.Visitor) {
 		v.Uint("move", &x.Move)
 		state.VisitOptional(v, "members", &x.Members)
 		v.Uint("level", &x.Level)
-		if v.Level() >= feature.GoingLive && state.VisitsRare(v, x.Topics != nil) {
+		if v.Level() >= feature.GoingLive && state.VisitsRare(v, x.Topics != nil || x.Kafka != nil || x.Resume != nil) {
 			state.VisitOptional(v, "topics", &x.Topics)
+		}
+		if v.Level() >= feature.KafkaFailover && state.VisitsRare(v, x.Kafka != nil || x.Resume != nil) {
+			state.VisitOptional(v, "kafka", &x.Kafka)
+			state.VisitOptional(v, "resume", &x.Resume)
 		}
 	}
 }
@@ -529,8 +588,11 @@ func (x *ImportEnd) Visit(v state.Visitor) {
 func (x *positionRow) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Struct(e, &x.Partition).Int(x.Next).Int(x.Events).Int(int64(x.High)).Bool(x.Idle).String(x.Gap))
-		if e.Level() >= feature.GoingLive && (x.Closed) {
+		if e.Level() >= feature.GoingLive && (x.Closed || x.Bookmark != nil || x.ReadAt != 0 || x.IDShift != 0) {
 			e.End(e.Fields(1).Bool(x.Closed))
+		}
+		if e.Level() >= feature.KafkaFailover && (x.Bookmark != nil || x.ReadAt != 0 || x.IDShift != 0) {
+			e.End(e.Fields(3).Optional(e, x.Bookmark != nil, x.Bookmark).Int(int64(x.ReadAt)).Int(x.IDShift))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "partition", &x.Partition)
@@ -538,10 +600,17 @@ func (x *positionRow) Visit(v state.Visitor) {
 		if d.Level() >= feature.GoingLive && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.Closed)
 		}
+		if d.Level() >= feature.KafkaFailover && d.VisitsRare(false) {
+			state.VisitOptional(v, "bookmark", &x.Bookmark)
+			d.Fields(2).Int((*int64)(&x.ReadAt)).Int(&x.IDShift)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(38+len(x.Gap)).AddStruct(true, &x.Partition)
-		if b.Level() >= feature.GoingLive && (x.Closed) {
+		if b.Level() >= feature.GoingLive && (x.Closed || x.Bookmark != nil || x.ReadAt != 0 || x.IDShift != 0) {
 			b.Add(1)
+		}
+		if b.Level() >= feature.KafkaFailover && (x.Bookmark != nil || x.ReadAt != 0 || x.IDShift != 0) {
+			b.Add(23).AddStruct(x.Bookmark != nil, x.Bookmark)
 		}
 	} else {
 		state.VisitStruct(v, "partition", &x.Partition)
@@ -550,9 +619,42 @@ func (x *positionRow) Visit(v state.Visitor) {
 		v.Time("high", &x.High)
 		v.Bool("idle", &x.Idle)
 		v.String("gap", &x.Gap)
-		if v.Level() >= feature.GoingLive && state.VisitsRare(v, x.Closed) {
+		if v.Level() >= feature.GoingLive && state.VisitsRare(v, x.Closed || x.Bookmark != nil || x.ReadAt != 0 || x.IDShift != 0) {
 			v.Bool("closed", &x.Closed)
 		}
+		if v.Level() >= feature.KafkaFailover && state.VisitsRare(v, x.Bookmark != nil || x.ReadAt != 0 || x.IDShift != 0) {
+			state.VisitOptional(v, "bookmark", &x.Bookmark)
+			v.Time("read_at", &x.ReadAt)
+			v.Int("id_shift", &x.IDShift)
+		}
+	}
+}
+
+func (x *KafkaBinding) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Cluster).Int(int64(x.Since)).Uint(x.Switches))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Cluster).Int((*int64)(&x.Since)).Uint(&x.Switches)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Cluster))
+	} else {
+		v.String("cluster", &x.Cluster)
+		v.Time("since", &x.Since)
+		v.Uint("switches", &x.Switches)
+	}
+}
+
+func (x *KafkaSwitch) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Cluster).Int(x.Progress).Uint(x.Number))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Cluster).Int(&x.Progress).Uint(&x.Number)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Cluster))
+	} else {
+		v.String("cluster", &x.Cluster)
+		v.Int("progress", &x.Progress)
+		v.Uint("number", &x.Number)
 	}
 }
 
@@ -697,6 +799,21 @@ func (x *RowName) Visit(v state.Visitor) {
 		v.String("key", &x.Key)
 		v.Uint("table", &x.Table)
 		v.String("row", &x.Row)
+	}
+}
+
+func (x *copiesHead) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(int64(x.Window)).Uint(x.First).Uint(x.Next).Int(int64(x.Oldest)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int((*int64)(&x.Window)).Uint(&x.First).Uint(&x.Next).Int((*int64)(&x.Oldest))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(36)
+	} else {
+		v.Time("window", &x.Window)
+		v.Uint("first", &x.First)
+		v.Uint("next", &x.Next)
+		v.Time("oldest", &x.Oldest)
 	}
 }
 

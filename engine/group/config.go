@@ -39,6 +39,8 @@ type Config struct {
 	First     func(alias string) bool
 	Reads     bool // there are input topics
 	Limits    leader.Limits
+	// ResendWindow is for how long delivered records are kept, for [Group.SwitchOutput].
+	ResendWindow time.Duration
 	// MaxRequests bounds the callers that wait for a reply. Default 5,000.
 	MaxRequests int
 

@@ -27,8 +27,9 @@ type inputs struct {
 type Input struct {
 	Partition core.Partition
 	ID        connectors.PartitionID
-	Start     int64 // offset at which to open it the first time; may be connectors.UnknownStart
-	Removed   bool  // it is to be closed instead
+	Start     int64  // offset at which to open it the first time; may be connectors.UnknownStart
+	Reason    string // if it is opened after a gap, the gap's reason
+	Removed   bool   // it is to be closed instead
 }
 
 // setList replaces the inputs. Pending openings are proposed again: they may have been refused
@@ -48,10 +49,10 @@ func (s *inputs) setList(list []Input) {
 // startSources starts all sources or none. The replay clock's merge must know every partition
 // before it lets anything pass, and so must topics that wait for the first topics.
 func (s *inputs) startSources() {
-	next, idle := map[core.Partition]int64{}, map[core.Partition]bool{}
+	next, stored := map[core.Partition]int64{}, map[core.Partition]core.PartitionState{}
 	allOpen := peekCore(s.replica, func(c *core.Core) bool {
 		for _, p := range c.Partitions() {
-			idle[p.Partition] = p.Idle
+			stored[p.Partition] = p
 		}
 		return s.openPartitions(c, next)
 	})
@@ -61,7 +62,8 @@ func (s *inputs) startSources() {
 	}
 	for _, in := range s.list {
 		if offset, ok := next[in.Partition]; ok {
-			s.machines.Intake.AddSource(in.Partition, in.ID, offset, idle[in.Partition])
+			p := stored[in.Partition]
+			s.machines.Intake.AddSource(in.Partition, in.ID, offset, p.Idle).SetIDShift(p.IDShift)
 		}
 	}
 	s.started = true
@@ -89,7 +91,8 @@ func (s *inputs) openPartitions(c *core.Core, next map[core.Partition]int64) boo
 			s.machines.Intake.RemoveSource(in.Partition) // it has one if it was added again before it was closed
 			if !s.opening[in.Partition] {
 				s.opening[in.Partition] = true
-				s.machines.Proposer.QueueControl(&core.Control{Kind: core.ControlOpen, Partition: new(in.Partition), From: in.Start})
+				s.machines.Proposer.QueueControl(&core.Control{Kind: core.ControlOpen, Partition: new(in.Partition), From: in.Start,
+					Reason: in.Reason})
 			}
 		}
 	}

@@ -134,7 +134,7 @@ func (g *Group) ReleaseLanes(ctx context.Context, id string) error {
 func (lp *leadLoop) RepairProgress(ctx context.Context) (repaired bool, err error) {
 	var asked *leadership
 	var before, done int
-	var pending bool
+	var pending, isReplaced bool
 	var stopped string
 	for {
 		leads, err := lp.awaitCall(ctx, func(l *leadership) {
@@ -145,12 +145,14 @@ func (lp *leadLoop) RepairProgress(ctx context.Context) (repaired bool, err erro
 				l.machines.RequestRepair()
 			}
 			if done, pending = d.RepairStatus(); d.State() == leader.Stopped {
-				stopped = d.StateReason()
+				stopped, isReplaced = d.StateReason(), d.IsKafkaReplaced()
 			}
 		})
 		switch {
 		case !leads:
 			return false, cmp.Or(err, connectors.ErrUnavailable)
+		case isReplaced:
+			return false, connectors.ErrKafkaReplaced
 		case stopped != "":
 			return false, fmt.Errorf("delivery is still stopped: %s", stopped)
 		case !pending:

@@ -45,6 +45,8 @@ type leadership struct {
 	machines *leader.Leadership
 	sink     *sinkWorker
 	inputs   inputs
+	kafka    kafkaBinder
+	switched bool // an entry has moved delivery to another Kafka cluster
 	latency  latencyTracker
 	spare    work       // emptied, to be swapped with the inbox's
 	encoded  []byte     // buffer for encoding entries
@@ -187,6 +189,7 @@ func (l *leadership) drainInbox(now state.Time) {
 	}
 	if w.sinkResult.op != leader.OpNone {
 		l.sink.finishOp(l.machines, &w.sinkResult, now)
+		l.kafka.noteOpened(w.sinkResult.cluster)
 	}
 	for _, fn := range w.calls {
 		fn(l)
@@ -197,6 +200,7 @@ func (l *leadership) drainInbox(now state.Time) {
 
 func (l *leadership) handleApplied(a *appliedEntry) {
 	l.machines.HandleApplied(a.Applied)
+	l.switched = l.switched || a.Output.Switched
 	if a.Own {
 		l.latency.observeEntry(a.entry, l.machines.Intake, l.cfg.Metrics)
 		for _, ack := range a.Output.LaneAcks {
@@ -217,6 +221,8 @@ func (l *leadership) checkLeading() error {
 		return errLeadershipLost
 	case l.replica.Halted():
 		return errHalted
+	case l.switched:
+		return errKafkaSwitched
 	}
 	return nil
 }
@@ -226,6 +232,7 @@ func (l *leadership) startWork(now state.Time) error {
 	if actions := l.machines.Intake.TakeActions(now); len(actions) > 0 {
 		l.cfg.Fetch(l.inbox.id, actions)
 	}
+	l.kafka.queueControls(l.machines.Proposer)
 	if l.entryWanted.Swap(false) {
 		l.machines.Proposer.RequestEntry()
 	}

@@ -21,6 +21,10 @@ type sinkWorker struct {
 	ops  chan leader.Op
 	done chan struct{} // closed when the goroutine has ended
 
+	// Owned by the goroutine.
+	cluster string // the id of the Kafka cluster that is delivered to, or "" before the first opening
+	reached string // the id that the brokers gave last
+
 	// Owned by the leadership's steps.
 	cancel context.CancelFunc
 	busy   bool
@@ -33,6 +37,7 @@ type sinkResult struct {
 	offset    int64
 	delivered int
 	twin      string
+	cluster   string // on which the sink has opened
 	err       error
 }
 
@@ -95,12 +100,17 @@ func (s *sinkWorker) runOps(ctx context.Context, results *inbox) {
 
 func (s *sinkWorker) runOp(ctx context.Context, op leader.Op, batch *outBatch) sinkResult {
 	r := sinkResult{op: op.Kind, err: batch.encodeRecords(s.cfg.Encoder, op.Records)}
+	if r.err == nil && (op.Kind == leader.OpOpen || op.Kind == leader.OpRepair) {
+		r.err = s.checkCluster(ctx)
+	}
 	if r.err != nil {
 		return r
 	}
 	switch op.Kind {
 	case leader.OpOpen:
-		r.progress, r.err = s.sink.Open(ctx, op.From)
+		if r.progress, r.err = s.sink.Open(ctx, op.From); r.err == nil {
+			s.cluster, r.cluster = s.reached, s.reached
+		}
 	case leader.OpSend:
 		r.offset, r.err = s.sink.Send(ctx, op.Slot, batch.records, op.Through)
 	case leader.OpCheck:
@@ -163,7 +173,7 @@ func outcomeName(err error) string {
 		return "fenced"
 	case errors.Is(err, connectors.ErrMaybe):
 		return "maybe"
-	case errors.Is(err, connectors.ErrPermanent):
+	case errors.Is(err, connectors.ErrPermanent), errors.Is(err, connectors.ErrKafkaReplaced):
 		return "permanent"
 	}
 	return "retry"

@@ -48,6 +48,9 @@ func (p *Proposer) awaitsAcks(now state.Time) bool {
 // acksPending reports whether Kafka's acknowledgements are queued or in flight.
 func (p *Proposer) acksPending() bool { return len(p.acks)+len(p.unapplied) > 0 }
 
+// QueueAck queues an acknowledgement of records that reached Kafka without [Delivery].
+func (p *Proposer) QueueAck(a core.Ack) { p.acks = append(p.acks, a) }
+
 // FlushAcks requests an entry if acknowledgements are queued.
 func (p *Proposer) FlushAcks() { p.barrier = p.barrier || len(p.acks)+len(p.laneAcks) > 0 }
 

@@ -24,7 +24,8 @@ const (
 	// clears when the cause is fixed. See docs/operate/kafka.md#rejected-writes.
 	codeDeliveryRefused = "delivery_refused"
 	// Alarm (critical): Output to Kafka has stopped. The progress topic, which tracks delivered records, is unreadable
-	// or inconsistent with the group's pending output. Or a record cannot be encoded.
+	// or inconsistent with the group's pending output. Or a record cannot be encoded. Or the brokers belong to another
+	// Kafka cluster: see docs/operate/kafka-failover.md.
 	codeDeliveryStopped = "delivery_stopped"
 	// Alarm (critical): Another producer with the same transactional ids fenced the leader three times in a minute.
 	codeDeliveryFenced = "delivery_fenced"
@@ -55,6 +56,9 @@ func (d *Delivery) listAlarms(now state.Time) (list []connectors.Alarm) {
 		list = append(list, connectors.Alarm{Code: code, Message: message, Action: action, Critical: true})
 	}
 	switch {
+	case d.IsKafkaReplaced():
+		critical(codeDeliveryStopped, "nothing is delivered: "+d.stopReason, "decisions are kept in the outbox; "+
+			"if the change is intended, run: anabranch cluster switch-kafka --dry-run")
 	case d.state == Stopped && d.watch.lost:
 		critical(codeProgressLost, "nothing is delivered: "+d.stopReason,
 			"decisions are kept in the outbox; run: anabranch cluster repair-progress")

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/engine/core"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -26,6 +27,8 @@ type Batch struct {
 type decodedRecord struct {
 	offset   int64
 	bytes    int
+	hash     uint64     // see [core.HashRecord]
+	stamp    state.Time // its timestamp in Kafka
 	events   []operators.Event
 	time     state.Time // latest event time among the events
 	produced state.Time // its timestamp in Kafka, or time if it has none
@@ -64,7 +67,7 @@ func (b *Batch) Decode(d connectors.Decoder, alias string, f *connectors.Fetch) 
 			b.Position = r.Offset
 			break
 		}
-		one := decodedRecord{offset: r.Offset}
+		one := decodedRecord{offset: r.Offset, hash: core.HashRecord(r.Key, r.Value, r.Time), stamp: r.Time}
 		first := len(events)
 		one.mark = d.Decode(alias, r, emit).Time
 		one.events = events[first:] // with the capacity that joinEvents needs

@@ -58,6 +58,7 @@ type Delivery struct {
 	fences     []state.Time // the last times that another producer took our transactional ids
 
 	everOpened bool
+	isReplaced bool // delivery has stopped with [connectors.ErrKafkaReplaced]
 }
 
 // Progress is what a sink read back when it was opened.
@@ -133,6 +134,13 @@ func (d *Delivery) StateReason() string {
 	}
 	return d.stopReason
 }
+
+// IsKafkaReplaced reports whether delivery has stopped because the brokers belong to another Kafka cluster.
+func (d *Delivery) IsKafkaReplaced() bool { return d.state == Stopped && d.isReplaced }
+
+// AwaitsSwitch reports whether delivery has stopped in a way that a switch to a mirror resolves. A group that has not
+// recorded its Kafka cluster knows a mirror only by the lost progress.
+func (d *Delivery) AwaitsSwitch() bool { return d.state == Stopped && (d.isReplaced || d.watch.lost) }
 
 // Depth is the number of records not known to be in Kafka.
 func (d *Delivery) Depth() int { return len(d.queue) }
@@ -288,6 +296,9 @@ func (d *Delivery) handleError(err error, now state.Time) {
 	switch {
 	case planted.Is("leader: unknown outcome sent again at once") && errors.Is(err, connectors.ErrMaybe) && d.everOpened:
 		d.state = Ready
+	case errors.Is(err, connectors.ErrKafkaReplaced):
+		d.isReplaced = true
+		d.stopWithReason("%v", err)
 	case errors.Is(err, connectors.ErrProgressLost):
 		d.loseProgress(err)
 	case errors.Is(err, connectors.ErrPermanent):

@@ -54,6 +54,7 @@ type Action struct {
 	Kind      ActionKind
 	Partition connectors.PartitionID
 	Offset    int64
+	IDShift   int64 // with Assign; see [core.PartitionState]
 }
 
 // AddSource starts reading a partition that is open in the core. id is its name in Kafka; next
@@ -121,7 +122,7 @@ func (in *Intake) TakeActions(now state.Time) []Action {
 			if s.paused {
 				do = append(do, Action{Kind: Resume, Partition: s.id})
 			}
-			do = append(do, Action{Kind: Assign, Partition: s.id, Offset: s.read})
+			do = append(do, Action{Kind: Assign, Partition: s.id, Offset: s.read, IDShift: s.idShift})
 			s.assign, s.paused = false, false
 		}
 		switch {

@@ -113,6 +113,9 @@ func (p *Proposer) QueueMove(it core.Item) {
 	p.moves = append(p.moves, it)
 }
 
+// Level returns the feature level in force, as of the last applied entry.
+func (p *Proposer) Level() uint64 { return p.level }
+
 // InFlight is the number of entries proposed and not applied.
 func (p *Proposer) InFlight() int { return len(p.inFlight) }
 

@@ -20,6 +20,7 @@ type Source struct {
 	id        connectors.PartitionID
 	limits    *Limits
 	policy    GapPolicy
+	idShift   int64
 
 	next    int64   // applied up to
 	read    int64   // fetched up to
@@ -76,6 +77,10 @@ type piece struct {
 	// When it came to Kafka: by its timestamp, by earlier fetches, and as [arrivals] estimates.
 	claimed, earliest, came state.Time
 	produced                state.Time // its timestamp, whether that is believed or not
+
+	// For the range's bookmark.
+	hash  uint64
+	stamp state.Time
 }
 
 // A record is delayed if its timestamp is this far before log time; see [operators.IsDelayed]. No producer buffers one for longer.
@@ -93,6 +98,9 @@ func (s *Source) Partition() core.Partition { return s.partition }
 
 // ID returns the partition's name in Kafka.
 func (s *Source) ID() connectors.PartitionID { return s.id }
+
+// SetIDShift passes the partition's [core.PartitionState.IDShift] on to whoever decodes its records.
+func (s *Source) SetIDShift(shift int64) { s.idShift = shift }
 
 // NextOffset is the offset up to which the partition is applied, and StableOffset the last
 // stable offset seen, -1 before the first answer.
@@ -156,7 +164,8 @@ func (s *Source) addBatch(b *Batch, logTime, now state.Time) {
 			continue
 		}
 		s.pieces = append(s.pieces, piece{from: s.bufferEnd(), to: r.offset + 1, bytes: r.bytes, events: r.events, time: r.time, mark: r.mark, timed: r.timed,
-			produced: r.produced, claimed: s.arrivals.claimOf(r, logTime, now), earliest: s.arrivals.floorAt(r.offset)})
+			produced: r.produced, claimed: s.arrivals.claimOf(r, logTime, now), earliest: s.arrivals.floorAt(r.offset),
+			hash: r.hash, stamp: r.stamp})
 		s.bytes += r.bytes
 	}
 	s.read = max(s.read, b.Position)
@@ -334,8 +343,13 @@ func (s *Source) extendRange(r *core.Range, p *piece) *core.Range {
 // offerPiece is extendRange without the events.
 func (s *Source) offerPiece(r *core.Range, p *piece) *core.Range {
 	if r == nil {
-		r = &core.Range{Partition: s.partition, From: p.from}
+		both := &struct { // one allocation
+			core.Range
+			bookmark core.Bookmark
+		}{Range: core.Range{Partition: s.partition, From: p.from}}
+		r, both.Bookmark = &both.Range, &both.bookmark
 	}
+	r.Bookmark.AddRecord(p.hash, p.stamp)
 	r.To = p.to
 	if p.timed {
 		s.reportedIdle = false // the core ends idleness by itself

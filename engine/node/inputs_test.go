@@ -101,6 +101,14 @@ func TestTopicMadeAnew(t *testing.T) {
 	r = start(t, cfg)
 	r.ready()
 	expectOnce(t, b.Addr(), "a", 31)
+	eventually(t, "the old partitions closed", func() bool { return len(r.replicas.Group(0).Partitions()) == partitions })
+	r.mustEnd()
+
+	cfg.OnGap = GapStop // the accepted gap does not come back
+	r = start(t, cfg)
+	produce(t, b.Addr(), countertest.Line("newer", "a", 1))
+	expectOnce(t, b.Addr(), "a", 32)
+	r.awaitAlarm("", true)
 	r.mustEnd()
 }
 

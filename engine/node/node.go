@@ -59,10 +59,13 @@ type Node struct {
 	kafka       *ingest.KafkaHealth
 	topics      *ingest.Topics
 	summaries   *ingest.Summaries
+	open        *ingest.OpenPartitions
 	poller      *ingest.Poller
 	sideFetcher *ingest.SideFetcher
 	inputs      *ingest.Inputs
 	topicEditor *ingest.TopicEditor
+	inputMover  *ingest.InputMover
+	switcher    *ingest.Switcher
 
 	// Keeping the cluster together.
 	readiness        *cluster.Readiness
@@ -172,11 +175,14 @@ func newNode(settings Config, dir *datadir.Directory) *Node {
 	n.kafka = ingest.NewKafkaHealth(cfg, n.changes)
 	n.topics = ingest.NewTopics(cfg, n.changes, n.replicas, n.router)
 	n.summaries = ingest.NewSummaries(cfg, n.replicas, n.router, n.suppliers, n.topics)
+	n.open = ingest.NewOpenPartitions(cfg, n.replicas, n.router)
 	n.poller = ingest.NewPoller(cfg, n.placements, n.replicas, n.kafka, n.topics)
-	n.sideFetcher = ingest.NewSideFetcher(cfg, n.replicas, n.kafka, n.topics)
-	n.inputs = ingest.NewInputs(cfg, n.changes, n.placements, n.replicas, n.peers, n.router, n.kafka, n.topics,
+	n.sideFetcher = ingest.NewSideFetcher(cfg, n.replicas, n.kafka, n.topics, n.open)
+	n.inputs = ingest.NewInputs(cfg, n.changes, n.placements, n.replicas, n.peers, n.open, n.kafka, n.topics,
 		n.summaries, n.poller, n.sideFetcher)
 	n.topicEditor = ingest.NewTopicEditor(cfg, n.replicas, n.router, n.topics, n.sideFetcher, n.inputs)
+	n.inputMover = ingest.NewInputMover(cfg, n.placements, n.replicas, n.router, n.topics, n.open, n.inputs)
+	n.switcher = ingest.NewSwitcher(cfg, dir, n.transport, n.inputMover, ingest.NewOutputMover(cfg, n.replicas, n.router))
 
 	n.readiness = cluster.NewReadiness(cfg, dir, n.changes, n.gate, n.replicas, n.peers, n.router, n.inputs)
 	n.absences = cluster.NewAbsences(cfg.Log)

@@ -25,7 +25,7 @@ func (n *Node) newHandlers() rpc.Handlers {
 	return rpc.MergeHandlers(
 		feed.Handlers(n.relay),
 		bulkread.Handlers(n.views, n.lentRows, n.lists),
-		ingest.Handlers(n.topics, n.summaries, n.inputs, n.topicEditor),
+		ingest.Handlers(n.topics, n.summaries, n.open, n.topicEditor, n.switcher),
 		cluster.Handlers(n.linkProber, n.formation, n.balancer, n.membership, n.layoutController, n.upgrader),
 		intergroup.Handlers(n.lanes, n.mover, n.merger, n.pacer),
 		archiver.Handlers(n.archiver),

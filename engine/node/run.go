@@ -76,6 +76,7 @@ func (n *Node) Run(ctx context.Context) error {
 			reportExit(err)
 		}
 	})
+	readers.Go(func() { n.switcher.Run(inputCtx) })
 	stopArchiver := n.startArchiver(groupCtx, reportExit)
 	end := make(chan error, 1)
 	go func() {

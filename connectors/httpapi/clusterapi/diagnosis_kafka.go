@@ -25,12 +25,15 @@ type kafkaSymptom struct {
 	node           string     // that has it, if known
 	topic          string     // that is not read, if any
 	leader         *GroupBody // whose records wait, if any
+
+	isOfReplacedKafka bool // see markReplaced
 }
 
 type kafkaCause int
 
 const (
 	causeOutage kafkaCause = iota // of all brokers or some, or of the way to them
+	causeReplaced
 	causeProgressLost
 	causeDeliveryStopped
 	causeGap
@@ -42,6 +45,8 @@ const (
 
 func (k kafkaSymptom) classifyCause() kafkaCause {
 	switch {
+	case k.isOfReplacedKafka:
+		return causeReplaced
 	case k.code == codeProgressLost:
 		return causeProgressLost
 	case k.code == codeDeliveryStopped:
@@ -130,13 +135,15 @@ func examineDelivery(g *GroupBody, now time.Time) kafkaSymptom {
 
 // diagnoseKafka reports each cause for which records are not read or not delivered.
 func (s *ClusterBody) diagnoseKafka(now time.Time) (list []Finding) {
-	for _, alike := range groupBy(s.listKafkaSymptoms(now), kafkaSymptom.classifyCause) {
+	for _, alike := range groupBy(markReplaced(s.listKafkaSymptoms(now)), kafkaSymptom.classifyCause) {
 		first := alike[0]
 		worst := slices.MinFunc(alike, func(a, b kafkaSymptom) int { return compareSeverity(a.severity, b.severity) })
 		t := Finding{Code: worst.code, Severity: worst.severity, Message: cmp.Or(describeUnread(alike), first.why)}
 		switch first.classifyCause() {
 		case causeOutage:
 			t.Message, t.Action = s.explainOutage(alike)
+		case causeReplaced:
+			t.Message, t.Action = explainReplacement(alike)
 		case causeProgressLost:
 			t.Message = joinClauses(": ", describeUndelivered(alike), first.why)
 			t.Action = "decisions are kept until delivery resumes; run: anabranch cluster repair-progress"
@@ -151,7 +158,11 @@ func (s *ClusterBody) diagnoseKafka(now time.Time) (list []Finding) {
 		case causeGap:
 			t.Message = cmp.Or(describeGaps(alike), t.Message)
 			t.Action = "records were deleted from Kafka before they were read: identify the records, " +
-				"then accept the loss with kafka.on_gap: skip, or see docs/operate/on-call.md, Gaps"
+				"then accept the loss with 'anabranch cluster accept-gap', or see docs/operate/on-call.md, Gaps"
+			if slices.ContainsFunc(alike, kafkaSymptom.isOfReplacedTopic) {
+				t.Action = "if the topic is a mirror of the old one, run 'anabranch cluster switch-kafka --dry-run'; otherwise " +
+					"accept the loss of its unread records with 'anabranch cluster accept-gap': see docs/operate/on-call.md, Gaps"
+			}
 		case causeTopicMissing:
 			t.Action = "create the topic; the cluster checks for it every 3 seconds"
 		case causeReadDenied:
@@ -166,6 +177,35 @@ func (s *ClusterBody) diagnoseKafka(now time.Time) (list []Finding) {
 		list = append(list, t)
 	}
 	return list
+}
+
+func (k kafkaSymptom) isOfReplacedTopic() bool {
+	return containsAny(k.why, "stopped: topic_recreated", "stopped: the topic was re-created")
+}
+
+// markReplaced marks the symptoms of a Kafka cluster that was replaced. A group that has not recorded its cluster's id
+// shows that only by lost progress, together with replaced topics.
+func markReplaced(list []kafkaSymptom) []kafkaSymptom {
+	hasOtherID := func(k kafkaSymptom) bool { return strings.Contains(k.why, connectors.ErrKafkaReplaced.Error()) }
+	isLost := func(k kafkaSymptom) bool { return k.code == codeProgressLost }
+	if slices.ContainsFunc(list, hasOtherID) ||
+		slices.ContainsFunc(list, isLost) && slices.ContainsFunc(list, kafkaSymptom.isOfReplacedTopic) {
+		for i, k := range list {
+			list[i].isOfReplacedKafka = hasOtherID(k) || isLost(k) || k.isOfReplacedTopic()
+		}
+	}
+	return list
+}
+
+func explainReplacement(symptoms []kafkaSymptom) (message, action string) {
+	why := findReason(symptoms, func(why string) bool { return strings.HasPrefix(why, connectors.ErrKafkaReplaced.Error()) })
+	unread := ""
+	if topics := listTopics(symptoms); len(topics) > 0 {
+		unread = "not read: " + strings.Join(topics, ", ")
+	}
+	return joinClauses("; ", cmp.Or(why, "the input topics and the progress topic were replaced"), describeUndelivered(symptoms), unread),
+		"decisions are kept; if kafka.brokers is wrong, correct it; to continue on this Kafka, run " +
+			"'anabranch cluster switch-kafka --dry-run': see docs/operate/kafka-failover.md"
 }
 
 const kafkaSilent = "Kafka is unreachable: "

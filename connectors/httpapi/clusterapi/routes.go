@@ -25,6 +25,7 @@ func AddRoutes(r *route.Router, cluster connectors.Cluster, audit access.AuditFu
 	a.addPlacementRoutes(r)
 	a.addMemberRoutes(r)
 	a.addRepairRoutes(r)
+	a.addFailoverRoutes(r)
 	a.addTopicRoutes(r)
 	a.addSnapshotRoutes(r)
 }

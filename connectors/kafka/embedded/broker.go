@@ -83,7 +83,7 @@ func (b *Broker) bindPort() error {
 func (b *Broker) startCluster(cfg *Config) error {
 	options := []kfake.Opt{
 		kfake.NumBrokers(1),
-		kfake.ClusterID("anabranch-embedded"),
+		kfake.ClusterID(cmp.Or(cfg.ClusterID, "anabranch-embedded")),
 		kfake.ListenFn(func(_, _ string) (net.Listener, error) { return b.gate, nil }),
 		kfake.WithLogger(b.gate),
 		kfake.BrokerConfigs(map[string]string{"log.segment.bytes": strconv.Itoa(segmentBytes)}),

@@ -15,6 +15,8 @@ type Config struct {
 	Port int
 	// Topics to create if they are missing.
 	Topics []Topic
+	// ClusterID is what the broker reports as its cluster's id. Default anabranch-embedded.
+	ClusterID string
 }
 
 // DefaultPort is Kafka's.

@@ -52,6 +52,8 @@ type Config struct {
 	Starts   map[string]string // see node.Config
 	Delivery string
 	OnGap    string
+	// ResendWindow is as in node.Config.
+	ResendWindow time.Duration
 	// Registry says how to reach the schema registry. Without one, only records without a schema id can be read.
 	Registry *registry.Config
 	// Archive is nil if there is none.
@@ -183,7 +185,7 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 		TLSFiles: cfg.TLSFiles, FileChecks: cfg.FileChecks, MemoryLimit: cfg.MemoryLimit,
 		Peer: cfg.Peer, Listener: cfg.Listener, Advertise: cfg.Advertise, Join: cfg.Join, PeerTLS: cfg.PeerTLS, HTTP: cfg.HTTP,
 		Shards: cfg.Shards, Groups: cfg.Groups, DedicatesOrderGroup: cfg.DedicatesOrderGroup,
-		Lateness: cfg.Lateness, MaxRequests: cfg.MaxRequests,
+		Lateness: cfg.Lateness, MaxRequests: cfg.MaxRequests, ResendWindow: cfg.ResendWindow,
 		ReplicationFactor: cfg.ReplicationFactor, Zone: cfg.Zone, CopyRate: cfg.CopyRate, HealAfter: cfg.HealAfter,
 		Durability: cfg.Durability, Clock: cfg.Clock, Delivery: cfg.Delivery, OnGap: cfg.OnGap, HotMemory: cfg.HotMemory, SnapshotBytes: cfg.SnapshotBytes,
 		IndexMemory: cfg.IndexMemory, Fingerprint: pseudonyms.Fingerprint(), PhoneRegion: cfg.PhoneRegion, Plan: cfg.Plan, Topics: cfg.Topics, Starts: cfg.Starts, Codec: codec.New(), Fields: wire.ShownFields,

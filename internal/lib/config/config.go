@@ -71,6 +71,8 @@ type Kafka struct {
 	Lateness    time.Duration
 	TLS         *Files // nil: plain text
 	SASL        *SASL  // nil: none
+
+	ResendWindow time.Duration
 }
 
 // SASL authenticates at the brokers.

@@ -90,6 +90,9 @@ func (c *Config) bindKafkaKeys(p *optionalSections) []key {
 		{"kafka.group", textVar(&k.Group, "anabranch", checkTopicName), false},
 		// What to do when Kafka has lost unread records. See docs/operate/on-call.md#gaps.
 		{"kafka.on_gap", textVar(&k.OnGap, "stop", oneOf("stop", "skip")), false},
+		// How long copies of delivered output records are kept, so that a standby Kafka can be given those that its
+		// mirror lacks. Set it above the mirror's longest lag. See docs/operate/kafka-failover.md#the-resend-window.
+		{"kafka.resend_window", durationVar(&k.ResendWindow, 0, 0, 6*time.Hour), false},
 		// How long windows and store visits wait for out-of-order events, in event time. Later events can be rejected
 		// as `late`. Not used under the replay clock.
 		{"kafka.lateness", durationVar(&k.Lateness, 10*time.Second, time.Millisecond, 24*time.Hour), false},

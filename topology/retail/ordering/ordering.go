@@ -71,6 +71,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	s.inventory = topology.Attach(b, StageInventory, &inventory.Operator{})
 	s.capacity = topology.Attach(b, StageCapacity, &hold.Capacity{})
 	s.allocation = topology.Attach(b, StageAllocation, preview.Extend(&order.Allocation{})).Allocation
+	topology.ResentOutput(b, outline.TopicAllocations)
 	s.receipt = topology.Attach(b, StageReceipt, &till.Sales{})
 	s.totals = topology.Attach(b, StageTotals, &statistics.Totals{})
 	s.acceptance = topology.Attach(b, StageAcceptance, &rates.Acceptance{})

@@ -75,6 +75,9 @@ type Config struct {
 	Delivery   string // exactly_once (default) or at_least_once
 	OnGap      string // stop (default) or skip
 
+	// ResendWindow is for how long delivered records are kept for a switch to a mirror of Kafka. Default: not at all.
+	ResendWindow time.Duration
+
 	Lateness  time.Duration // how far behind the newest event a watermark stays. Default 10 s
 	HotMemory int64         // bytes of rows kept in memory, shared by the groups. Default 1 GiB
 	// IndexMemory bounds the index of lists, in bytes. Default 256 MiB; negative: there is none.

@@ -5,6 +5,7 @@
 //   - The [Poller] fetches their records and hands them to the groups.
 //   - The [SideFetcher] does what must not hold the poller up.
 //   - [Summaries] knows how far the groups on other nodes have read, and [KafkaHealth] whether Kafka answers.
+//   - The [Switcher] moves the cluster to a mirror of its Kafka, with the [OutputMover] and the [InputMover].
 //
 // A partition is read from where its group's log says, never from an offset that was committed to Kafka. The topics
 // that hold reference data are read before the others. The package never writes a record to Kafka.

@@ -17,7 +17,8 @@ const outageLimit = 15 * time.Second
 
 // Codes of alarms. They are a contract.
 const (
-	// Alarm (critical): Kafka deleted input records before they were read. See docs/operate/on-call.md#gaps.
+	// Alarm (critical): Kafka deleted input records before they were read, or an input topic was replaced. See
+	// docs/operate/on-call.md#gaps.
 	codeInputStopped = "input_stopped"
 	// Alarm (critical): Kafka has not served a partition for 10 seconds, denies access to it, or has been unreachable
 	// for 15 seconds. Other partitions continue, except that a new cluster waits for master data. Also raised while a
@@ -27,9 +28,16 @@ const (
 	codeInputDenied = "input_denied"
 )
 
+const gapAction = "Kafka deleted records before they were read, or a topic was replaced: see docs/operate/on-call.md, Gaps"
+
 // ListAlarms says what keeps this node from reading. It takes the sources of the groups that are led here.
 func (in *Inputs) ListAlarms(sources []group.SourceStatus) []connectors.Alarm {
 	list := in.listSourceAlarms(sources)
+	isStopped := func(a connectors.Alarm) bool { return a.Code == codeInputStopped }
+	if waiting := in.listRecreated(); len(waiting) > 0 && !slices.ContainsFunc(list, isStopped) {
+		list = append(list, connectors.Alarm{Code: codeInputStopped, Critical: true, Action: gapAction,
+			Message: strings.Join(waiting, ", ") + " is not read, " + stateRecreated})
+	}
 	if denied := in.deniedTopics(); len(denied) > 0 {
 		list = append(list, connectors.Alarm{Code: codeInputDenied, Message: describeDenial(strings.Join(denied, ", ")),
 			Action: "grant the Read ACL, and reading resumes automatically: see docs/operate/kafka.md, Rights"})
@@ -47,8 +55,7 @@ func (in *Inputs) listSourceAlarms(sources []group.SourceStatus) (list []connect
 		a := connectors.Alarm{Critical: true}
 		switch state, why, _ := strings.Cut(s.State, ": "); {
 		case state == "stopped" && !(in.cfg.OnGap == config.GapSkip && strings.HasPrefix(why, leader.GapRecreated)):
-			a.Code, a.Action = codeInputStopped,
-				"Kafka deleted records before they were read: see docs/operate/on-call.md, Gaps"
+			a.Code, a.Action = codeInputStopped, gapAction
 		case strings.HasPrefix(why, connectors.ErrUnprepared.Error()):
 			a.Code, a.Action = codeInputStalled,
 				"check the schema registry and the nodes' registry settings; reading then resumes automatically"
@@ -64,6 +71,18 @@ func (in *Inputs) listSourceAlarms(sources []group.SourceStatus) (list []connect
 		}
 	}
 	return list
+}
+
+// listRecreated returns the Kafka names of the topics that wait for a command.
+func (in *Inputs) listRecreated() (names []string) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	for _, t := range in.topics.table.Load().list {
+		if in.recreated[t.alias] {
+			names = append(names, t.Name)
+		}
+	}
+	return names
 }
 
 func (in *Inputs) deniedTopics() []string {

@@ -13,7 +13,6 @@ import (
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/roster"
-	"anabranch.dev/engine/node/internal/rpc"
 	"anabranch.dev/internal/lib/wait"
 )
 
@@ -30,10 +29,10 @@ type Inputs struct {
 	placements  *replica.Placements
 	replicas    *replica.Set
 	peers       *roster.Peers
-	router      *rpc.Router
 	kafka       *KafkaHealth
 	topics      *Topics
 	summaries   *Summaries
+	open        *OpenPartitions
 	poller      *Poller
 	sideFetcher *SideFetcher
 
@@ -54,11 +53,11 @@ type Inputs struct {
 // NewInputs returns inputs that have looked nothing up. Nothing runs before [Inputs.Run].
 func NewInputs(
 	cfg *config.Config, changes *wait.Notifier, placements *replica.Placements, replicas *replica.Set,
-	peers *roster.Peers, router *rpc.Router, kafka *KafkaHealth, topics *Topics, summaries *Summaries, poller *Poller,
+	peers *roster.Peers, open *OpenPartitions, kafka *KafkaHealth, topics *Topics, summaries *Summaries, poller *Poller,
 	sideFetcher *SideFetcher,
 ) *Inputs {
 	return &Inputs{cfg: cfg, changes: changes, placements: placements, replicas: replicas, peers: peers,
-		router: router, kafka: kafka, topics: topics, summaries: summaries, poller: poller, sideFetcher: sideFetcher,
+		open: open, kafka: kafka, topics: topics, summaries: summaries, poller: poller, sideFetcher: sideFetcher,
 		recreated: map[string]bool{}, assigned: make([]uint64, cfg.Groups), firstRead: make([]uint64, cfg.Groups),
 		opened: make([]uint64, cfg.Groups)}
 }

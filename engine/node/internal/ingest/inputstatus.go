@@ -9,6 +9,9 @@ import (
 	"anabranch.dev/engine/group"
 )
 
+// stateRecreated is the state of a topic whose new partitions wait for a command. The cluster's diagnosis matches it.
+const stateRecreated = "stopped: the topic was re-created, or replaced by a mirror"
+
 // DescribeInputs lists the input partitions for the node's status: those that the groups have
 // open, then those that are not read, with the reason. It takes the statuses of this node's replicas, and changes nothing.
 func (in *Inputs) DescribeInputs(local []group.Status) (list []connectors.InputStatus) {
@@ -80,7 +83,7 @@ func (in *Inputs) describeUnread(open map[core.Partition]int) (list []connectors
 		}
 		switch {
 		case in.recreated[alias]:
-			add(wholeTopic, "stopped: the topic was re-created; set kafka.on_gap: skip to read the new topic")
+			add(wholeTopic, stateRecreated)
 		case slices.Contains(in.denied, name):
 			add(wholeTopic, "waiting: "+describeDenial(name))
 		case slices.Contains(in.missing, name):

@@ -2,91 +2,166 @@ package ingest
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
-	"time"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/group"
+	"anabranch.dev/engine/leader"
 	"anabranch.dev/engine/node/internal/config"
-	"anabranch.dev/engine/node/internal/replica"
-	"anabranch.dev/engine/node/internal/rpc"
 )
 
-// choosePartitions returns the Kafka partitions that a group is to read. A topic that is new
-// to this group may have been recreated, which only other groups can tell, so their leaders
-// are asked when needed.
+// This file decides which partitions a group opens and closes.
+//
+// A topic that gets another id was replaced: by an empty topic, or by a mirror that has the applied records again. Two
+// rules keep such records from being applied twice, although a partition and its successor may be in different groups:
+//
+//   - While its predecessor is open, only a command or config.GapSkip opens a partition.
+//   - A replaced partition is closed only after its successor was opened.
+
+// clusterView is what [Inputs.listPartitions] knows of all groups.
+type clusterView struct {
+	*openSet
+	mirrored map[core.Partition]bool // under config.GapSkip: the replaced partitions whose successors have old records
+}
+
+// choosePartitions returns the Kafka partitions that a group is to read. The other groups' leaders are asked only if
+// there is a partition to open or close.
 func (in *Inputs) choosePartitions(ctx context.Context, id int, g *group.Group) (list []group.Input, complete bool) {
-	open := topicIDs{}
-	for _, p := range g.Partitions() {
-		open.add(p.Partition.Topic, p.Partition.TopicID)
-	}
-	list, complete = in.listPartitions(id, g, open, in.cfg.Groups == 1)
+	list, complete = in.listPartitions(id, g, nil)
 	if complete {
 		return list, true
 	}
-	all, err := in.fetchOpenTopics(ctx)
+	all, err := in.fetchClusterView(ctx)
 	if err != nil {
 		in.setGroupsFault(err)
 		return list, false
 	}
-	return in.listPartitions(id, g, all, true)
+	return in.listPartitions(id, g, all)
 }
 
-// listPartitions returns the partitions of a group's shards. open holds the topics that this
-// group has open or, if all is set, that any group has.
+func (in *Inputs) fetchClusterView(ctx context.Context) (view *clusterView, err error) {
+	view = &clusterView{mirrored: map[core.Partition]bool{}}
+	if view.openSet, err = in.open.fetchAll(ctx); err != nil || in.cfg.OnGap != config.GapSkip {
+		return view, err
+	}
+	for _, t := range in.topics.table.Load().list {
+		in.mu.Lock()
+		info, exists := in.findInfo(t)
+		in.mu.Unlock()
+		if !exists {
+			continue
+		}
+		for _, old := range view.listReplaced(t.alias, info.TopicID, info.Partitions) {
+			if old.Partition.Partition >= int64(info.Partitions) {
+				continue
+			}
+			if err := in.sideFetcher.withFetcher(func(f connectors.Fetcher) (err error) {
+				view.mirrored[old.Partition], err = hasOldRecords(ctx, f, t.Name, &old)
+				return err
+			}); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return view, nil
+}
+
+// listPartitions returns the partitions of a group's shards. Without a view, the list has only those that are open,
+// and is incomplete if there may be one to open or close.
 //
 // Open partitions of a deleted topic stay listed, so that the gap is noticed or, with config.GapSkip,
-// until they are idle. With config.GapStop, a recreated topic (open under another id only) is left
-// out. So is a topic that is new to the group until all groups were asked; the list is then
-// incomplete.
-func (in *Inputs) listPartitions(id int, g *group.Group, open topicIDs, all bool) (list []group.Input, complete bool) {
+// until they are idle.
+func (in *Inputs) listPartitions(id int, g *group.Group, view *clusterView) (list []group.Input, complete bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	stop, table, isOpen := in.cfg.OnGap == config.GapStop, in.topics.table.Load(), map[core.Partition]bool{}
+	table, isOpen := in.topics.table.Load(), map[core.Partition]bool{}
+	complete = true
 	for _, p := range g.Partitions() {
 		at, t := p.Partition, table.findAlias(p.Partition.Topic)
 		var info connectors.TopicInfo
+		exists := false
 		isOpen[at] = true
 		if t != nil {
-			info, _ = in.findInfo(t)
+			info, exists = in.findInfo(t)
 		}
-		if _, added := core.SplitAlias(at.Topic); t == nil && added != "" {
+		isReplaced := exists && info.TopicID != at.TopicID
+		complete = complete && (!isReplaced || view != nil)
+		switch _, added := core.SplitAlias(at.Topic); {
+		case t == nil && added != "", isReplaced && view.hasSuccessor(at, &info):
 			list = append(list, group.Input{Partition: at, Removed: true})
-		} else if info.TopicID != at.TopicID && (stop || !p.Idle) {
-			list = append(list, in.newInput(at, 0))
+		case info.TopicID != at.TopicID && (in.cfg.OnGap == config.GapStop || !p.Idle):
+			list = append(list, in.newInput(at, connectors.UnknownStart)) // once closed, it must not be opened again
 		}
 	}
-	complete = true
 	for _, t := range table.list {
-		alias := t.alias
-		info, ok := in.findInfo(t)
-		if !ok {
-			continue
+		info, _ := in.findInfo(t)
+		if view.isWaiting(t.alias, &info, in.cfg.OnGap) {
+			in.recreated[t.alias] = true
 		}
-		var own []group.Input
 		for n := range info.Partitions {
-			p := core.Partition{Topic: alias, TopicID: info.TopicID, Partition: int64(n)}
-			if in.placements.GroupOf(core.PartitionShard(p, in.cfg.Plan, in.placements.Sharding())) == id && (isOpen[p] || info.Starts[n] != startAhead) {
-				own = append(own, in.newInput(p, max(info.Starts[n], connectors.UnknownStart)))
+			p := core.Partition{Topic: t.alias, TopicID: info.TopicID, Partition: int64(n)}
+			input := in.newInput(p, max(info.Starts[n], connectors.UnknownStart))
+			switch {
+			case in.placements.GroupOf(core.PartitionShard(p, in.cfg.Plan, in.placements.Sharding())) != id:
+			case isOpen[p]:
+				list = append(list, input)
+			case info.Starts[n] == startAhead:
+			case view == nil:
+				complete = false
+			case view.mayOpen(p, &info, in.cfg.OnGap):
+				if len(view.listReplaced(t.alias, info.TopicID, info.Partitions)) > 0 {
+					input.Reason = leader.GapRecreated
+				}
+				list = append(list, input)
 			}
-		}
-		switch first := stop && !open[alias][info.TopicID]; {
-		case first && !all && len(own)+len(open[alias]) > 0:
-			complete = false
-		case first && len(open[alias]) > 0:
-			in.recreated[alias] = true
-		default:
-			list = append(list, own...)
 		}
 	}
 	return list, complete
 }
 
+// hasSuccessor reports whether a partition that is open under an earlier id of its topic may be closed.
+func (v *clusterView) hasSuccessor(old core.Partition, info *connectors.TopicInfo) bool {
+	if v == nil || !v.hasPartitions {
+		return false
+	}
+	return !slices.ContainsFunc(v.listReplaced(old.Topic, info.TopicID, info.Partitions),
+		func(p openPartition) bool { return p.Partition == old })
+}
+
+// mayOpen reports whether a partition is opened without a command.
+func (v *clusterView) mayOpen(p core.Partition, info *connectors.TopicInfo, onGap string) bool {
+	if !v.hasPartitions {
+		ids := v.topics[p.Topic]
+		return onGap == config.GapSkip || len(ids) == 0 || slices.Contains(ids, p.TopicID)
+	}
+	return !slices.ContainsFunc(v.listReplaced(p.Topic, p.TopicID, info.Partitions), func(old openPartition) bool {
+		return onGap == config.GapStop || old.Partition.Partition == p.Partition && v.mirrored[old.Partition]
+	})
+}
+
+// isWaiting reports whether a partition of a topic, in any group, waits for a command.
+func (v *clusterView) isWaiting(alias string, info *connectors.TopicInfo, onGap string) bool {
+	for n := range int64(info.Partitions) {
+		p := core.Partition{Topic: alias, TopicID: info.TopicID, Partition: n}
+		if v != nil && v.findPartition(p) == nil && !v.mayOpen(p, info, onGap) {
+			return true
+		}
+	}
+	return false
+}
+
 func (in *Inputs) newInput(p core.Partition, start int64) group.Input {
 	return group.Input{Partition: p, Start: start, ID: kafkaPartition(in.cfg, p)}
+}
+
+// reassignPartitions has the groups' lists of partitions made again now.
+func (in *Inputs) reassignPartitions() {
+	in.mu.Lock()
+	clear(in.assigned)
+	clear(in.recreated)
+	in.mu.Unlock()
+	in.changes.NotifyAll()
 }
 
 // setGroupsFault records why the other groups' open topics are not known, and logs each new
@@ -103,74 +178,4 @@ func (in *Inputs) setGroupsFault(err error) {
 	if changed && err != nil {
 		in.cfg.Log.Info("new topics cannot be read yet", "err", err)
 	}
-}
-
-// topicIDs holds, by alias, the Kafka ids under which topics are open in the groups' logs.
-type topicIDs map[string]map[string]bool
-
-func (t topicIDs) add(alias, id string) {
-	if t[alias] == nil {
-		t[alias] = map[string]bool{}
-	}
-	t[alias][id] = true
-}
-
-const openedTimeout = time.Second
-
-// errMovedMeanwhile means that a shard moved while the groups were asked, so its topics may be
-// in none of the answers.
-var errMovedMeanwhile = errors.New("a shard is moving")
-
-// fetchOpenTopics asks every group's leader which topics it has open. Local replicas may lag
-// or be missing.
-func (in *Inputs) fetchOpenTopics(ctx context.Context) (topicIDs, error) {
-	ctx, cancel := context.WithTimeout(ctx, openedTimeout)
-	defer cancel()
-	open := topicIDs{}
-	var moved []replica.ShardPlace
-	for id := range in.cfg.Groups {
-		q := &rpc.GroupRequest{Group: uint64(id)}
-		a, err := rpc.RouteToGroup(ctx, in.router, id, callOpened, rpc.Idempotent, q, in.serveOpenTopics)
-		if err != nil {
-			return nil, fmt.Errorf("what group %d reads is not known: %w", id, err)
-		}
-		if id > 0 && !slices.Equal(a.Moved, moved) {
-			return nil, fmt.Errorf("what group %d reads is not known: %w", id, errMovedMeanwhile)
-		}
-		moved = a.Moved
-		for _, t := range a.Topics {
-			open.add(t.Alias, t.ID)
-		}
-	}
-	return open, nil
-}
-
-func (in *Inputs) serveOpenTopics(ctx context.Context, q *rpc.GroupRequest) (*openedAnswer, error) {
-	a := &openedAnswer{}
-	return a, in.replicas.WithLeader(int(q.Group), func(g *group.Group) error {
-		partitions, moved, err := g.ReadPartitions(ctx)
-		if err != nil {
-			return err
-		}
-		for _, p := range partitions {
-			if t := (openTopic{Alias: p.Partition.Topic, ID: p.Partition.TopicID}); !slices.Contains(a.Topics, t) {
-				a.Topics = append(a.Topics, t)
-			}
-		}
-		for _, m := range moved {
-			a.Moved = append(a.Moved, replica.ShardPlace{Shard: uint64(m.Shard), Group: uint64(m.Group), Version: m.Version})
-		}
-		return nil
-	})
-}
-
-// openedAnswer lists a group's open topics, and the shards that it knows to have moved.
-type openedAnswer struct {
-	Topics []openTopic          `v:"topics"`
-	Moved  []replica.ShardPlace `v:"moved"`
-}
-
-type openTopic struct {
-	Alias string `v:"alias"`
-	ID    string `v:"id"`
 }

@@ -38,6 +38,7 @@ type Poller struct {
 	readers map[connectors.PartitionID]uint64 // the leadership that reads each partition
 	failing map[connectors.PartitionID]bool   // partitions whose fetches fail
 	routes  map[connectors.PartitionID]route  // of the partitions that were assigned
+	shifts  map[connectors.PartitionID]int64  // their [leader.Action.IDShift], unless it is 0
 	fed     []*group.Group                    // by the current poll
 	pollCtx context.Context                   // of all polls until one is interrupted
 	routed  *topicTable                       // that routes follow from
@@ -53,7 +54,7 @@ func NewPoller(cfg *config.Config, placements *replica.Placements, replicas *rep
 	return &Poller{cfg: cfg, placements: placements, replicas: replicas, kafka: kafka, topics: topics,
 		readers: map[connectors.PartitionID]uint64{}, failing: map[connectors.PartitionID]bool{},
 		routes: map[connectors.PartitionID]route{}, paused: map[connectors.PartitionID]bool{},
-		preparing: map[connectors.PartitionID]*preparation{}}
+		preparing: map[connectors.PartitionID]*preparation{}, shifts: map[connectors.PartitionID]int64{}}
 }
 
 // route says where a partition's records go.
@@ -137,6 +138,9 @@ func (po *Poller) applyAction(f connectors.Fetcher, action *fetchAction) {
 			return // the group does not know yet that the shard has left
 		}
 		po.readers[p], po.paused[p] = action.leadership, false
+		if action.IDShift != 0 {
+			po.shifts[p] = action.IDShift
+		}
 		po.endPreparation(p)
 		f.Assign(p, action.Offset)
 		return
@@ -153,6 +157,7 @@ func (po *Poller) applyAction(f connectors.Fetcher, action *fetchAction) {
 	case leader.Remove:
 		delete(po.readers, p)
 		delete(po.paused, p)
+		delete(po.shifts, p)
 		po.endPreparation(p)
 		f.Remove(p)
 	}
@@ -171,7 +176,7 @@ func (po *Poller) deliverFetch(ctx context.Context, fetcher connectors.Fetcher, 
 		po.cutUnprepared(ctx, fetcher, to.decoder, f)
 	}
 	if g := po.replicas.Group(po.placements.GroupOf(to.shard)); g != nil {
-		g.HandleFetch(to.decoder, to.alias, f)
+		g.HandleFetch(shiftDecoder(to.decoder, po.shifts[f.Partition]), to.alias, f)
 		if !slices.Contains(po.fed, g) {
 			po.fed = append(po.fed, g)
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/internal/lib/wait"
@@ -22,14 +23,15 @@ type SideFetcher struct {
 	replicas *replica.Set
 	kafka    *KafkaHealth
 	topics   *Topics
+	open     *OpenPartitions
 
 	mu      sync.Mutex // held while fetcher is in use
 	fetcher connectors.Fetcher
 }
 
 // NewSideFetcher returns a side fetcher that has not connected. [Inputs.Run] closes it.
-func NewSideFetcher(cfg *config.Config, replicas *replica.Set, kafka *KafkaHealth, topics *Topics) *SideFetcher {
-	return &SideFetcher{cfg: cfg, replicas: replicas, kafka: kafka, topics: topics}
+func NewSideFetcher(cfg *config.Config, replicas *replica.Set, kafka *KafkaHealth, topics *Topics, open *OpenPartitions) *SideFetcher {
+	return &SideFetcher{cfg: cfg, replicas: replicas, kafka: kafka, topics: topics, open: open}
 }
 
 const (
@@ -88,12 +90,31 @@ func (sf *SideFetcher) RereadRecord(ctx context.Context, d *operators.DeadLetter
 	if err != nil {
 		return nil, err
 	}
+	decoder, err := sf.findDecoder(ctx, topic, core.Partition{Topic: d.Cause.Topic, TopicID: d.TopicID, Partition: d.Cause.Partition})
+	if err != nil {
+		return nil, err
+	}
 	var events []operators.Event
-	topic.decoder.Decode(d.Cause.Topic, &record, func(e operators.Event) {
-		e.Offset = record.Offset
+	decoder.Decode(d.Cause.Topic, &record, func(e operators.Event) {
+		e.Offset = d.Cause.Offset
 		events = append(events, e)
 	})
 	return events, nil
+}
+
+// findDecoder returns the decoder that the [Poller] uses for a partition. Only a mapping's ids need the shift.
+func (sf *SideFetcher) findDecoder(ctx context.Context, t *inputTopic, p core.Partition) (connectors.Decoder, error) {
+	if t.Mapping == "" {
+		return t.decoder, nil
+	}
+	open, err := sf.open.fetchAll(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if stored := open.findPartition(p); stored != nil {
+		return shiftDecoder(t.decoder, stored.Resume.IDShift), nil
+	}
+	return t.decoder, nil
 }
 
 // commitOffsets publishes the positions of the groups that are led here until ctx ends. They

@@ -191,7 +191,7 @@ func (te *TopicEditor) RemoveTopic(ctx context.Context, name string) error {
 
 func (te *TopicEditor) awaitClosed(ctx context.Context, alias string) error {
 	for {
-		if open, err := te.inputs.fetchOpenTopics(ctx); err == nil && len(open[alias]) == 0 {
+		if open, err := te.inputs.open.fetchAll(ctx); err == nil && len(open.topics[alias]) == 0 {
 			return nil
 		}
 		if !wait.Sleep(ctx, kafkaRetryEvery) {

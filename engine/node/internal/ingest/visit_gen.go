@@ -3,6 +3,7 @@
 package ingest
 
 import (
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
@@ -11,12 +12,21 @@ func (x *openedAnswer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Structs(e, len(x.Topics), func(i int) state.Visitable { return &x.Topics[i] }).
 			Structs(e, len(x.Moved), func(i int) state.Visitable { return &x.Moved[i] }))
+		if e.Level() >= feature.KafkaFailover {
+			e.End(e.Fields(1).Structs(e, len(x.Partitions), func(i int) state.Visitable { return &x.Partitions[i] }))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(10).AddStructs(len(x.Topics), func(i int) state.Visitable { return &x.Topics[i] }).
 			AddStructs(len(x.Moved), func(i int) state.Visitable { return &x.Moved[i] })
+		if b.Level() >= feature.KafkaFailover {
+			b.Add(5).AddStructs(len(x.Partitions), func(i int) state.Visitable { return &x.Partitions[i] })
+		}
 	} else {
 		state.VisitStructs(v, "topics", &x.Topics)
 		state.VisitStructs(v, "moved", &x.Moved)
+		if v.Level() >= feature.KafkaFailover {
+			state.VisitStructs(v, "partitions", &x.Partitions)
+		}
 	}
 }
 
@@ -30,6 +40,22 @@ func (x *openTopic) Visit(v state.Visitor) {
 	} else {
 		v.String("alias", &x.Alias)
 		v.String("id", &x.ID)
+	}
+}
+
+func (x *openPartition) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Partition).Int(x.Next).Struct(e, &x.Resume))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "partition", &x.Partition)
+		d.Fields(1).Int(&x.Next)
+		state.VisitStruct(v, "resume", &x.Resume)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19).AddStruct(true, &x.Partition).AddStruct(true, &x.Resume)
+	} else {
+		state.VisitStruct(v, "partition", &x.Partition)
+		v.Int("next", &x.Next)
+		state.VisitStruct(v, "resume", &x.Resume)
 	}
 }
 
@@ -113,5 +139,80 @@ func (x *recordCount) Visit(v state.Visitor) {
 	} else {
 		v.String("type", &x.Type)
 		v.Int("count", &x.Count)
+	}
+}
+
+func (x *clusterAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.ID))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.ID)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.ID))
+	} else {
+		v.String("id", &x.ID)
+	}
+}
+
+func (x *resumeRequest) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Group).Structs(e, len(x.Controls), func(i int) state.Visitable { return &x.Controls[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Uint(&x.Group)
+		state.VisitStructs(v, "controls", &x.Controls)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStructs(len(x.Controls), func(i int) state.Visitable { return &x.Controls[i] })
+	} else {
+		v.Uint("group", &x.Group)
+		state.VisitStructs(v, "controls", &x.Controls)
+	}
+}
+
+func (x *outputRequest) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Group).String(x.Step).Strings(e, x.Resend))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Group).String(&x.Step)
+		state.VisitStrings(v, "resend", &x.Resend)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Step)).AddStrings(x.Resend)
+	} else {
+		v.Uint("group", &x.Group)
+		v.String("step", &x.Step)
+		state.VisitStrings(v, "resend", &x.Resend)
+	}
+}
+
+func (x *outputAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Bool(x.IsNeeded).Bool(x.HasNoCopies).Bool(x.HasMovedShard).Structs(e, len(x.Topics), func(i int) state.Visitable { return &x.Topics[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Bool(&x.IsNeeded).Bool(&x.HasNoCopies).Bool(&x.HasMovedShard)
+		state.VisitStructs(v, "topics", &x.Topics)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(8).AddStructs(len(x.Topics), func(i int) state.Visitable { return &x.Topics[i] })
+	} else {
+		v.Bool("needed", &x.IsNeeded)
+		v.Bool("no_copies", &x.HasNoCopies)
+		v.Bool("moved_shard", &x.HasMovedShard)
+		state.VisitStructs(v, "topics", &x.Topics)
+	}
+}
+
+func (x *comparedTopic) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Topic).Int(x.Checked).Int(x.Resent).Int(x.Missing).Int(int64(x.From)).Int(int64(x.Until)).Bool(x.IsUnchecked))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.Topic).Int(&x.Checked).Int(&x.Resent).Int(&x.Missing).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).Bool(&x.IsUnchecked)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(51 + len(x.Topic))
+	} else {
+		v.String("topic", &x.Topic)
+		v.Int("checked", &x.Checked)
+		v.Int("resent", &x.Resent)
+		v.Int("missing", &x.Missing)
+		v.Time("from", &x.From)
+		v.Time("until", &x.Until)
+		v.Bool("unchecked", &x.IsUnchecked)
 	}
 }

@@ -1,0 +1,156 @@
+package core
+
+import (
+	"fmt"
+
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+	"anabranch.dev/state/packing"
+)
+
+// outboxCopies is the part that keeps output records after their delivery, so that a mirror of Kafka can be given
+// the records that it lacks. It stores nothing unless a resend window is set.
+//
+// Each block of the outbox is copied into a queue in the group shard. Acknowledgements trim that queue, and the
+// passing of time does not: while Kafka is down, the window must stay where delivery stopped.
+//
+// Invariant: no copy outlives [maxCopyAge] by more than the few entries that it takes to delete the backlog.
+type outboxCopies struct {
+	*txn
+	head    copiesHead
+	changed bool // head has changed in this entry
+}
+
+var (
+	tabCopiesHead = newTable[copiesHead]("!copies", "head")
+	tabCopy       = newTable[outboxBlock]("!copies", "block", allowLargeRows) // row key: number in the queue
+	stageCopies   = stageID(tabCopy.Stage)
+)
+
+// copiesHead describes the queue, which holds the blocks First to Next-1.
+type copiesHead struct {
+	Window state.Time `v:"window"`
+	First  uint64     `v:"first"`
+	Next   uint64     `v:"next"`
+	Oldest state.Time `v:"oldest"` // log time of the first block
+}
+
+const (
+	// maxCopyAge is shorter than the time between an erasure and its second sweep, which so removes the copies too.
+	//
+	// Limit (retention): Copies of output records for `kafka.resend_window`, however long Kafka is down.
+	// Beyond: `cluster switch-kafka` cannot resend the records, and reports that it could not check them.
+	maxCopyAge = 12 * state.Hour
+	// copiesPerStep bounds the blocks that one entry, or one acknowledgement, deletes beyond its own share.
+	copiesPerStep = 16
+)
+
+func loadOutboxCopies(t *txn) *outboxCopies {
+	c := &outboxCopies{txn: t}
+	t.store.Look(copiesCellID(t.groupShard), func(cell state.Cell) {
+		c.head = rowOr(cell, tabCopiesHead, "", copiesHead{})
+	})
+	return c
+}
+
+func copiesCellID(groupShard state.Shard) state.CellID {
+	return state.CellID{Shard: groupShard, Stage: stageCopies}
+}
+
+func (c *outboxCopies) isEmpty() bool { return c.head.First == c.head.Next }
+
+func (c *outboxCopies) setWindow(window state.Time) (code string) {
+	if c.level < feature.KafkaFailover {
+		return "control_unknown"
+	}
+	c.head.Window, c.changed = window, true
+	return ""
+}
+
+// addBlock copies records that were just emitted.
+func (c *outboxCopies) addBlock(records []*operators.Record) {
+	if c.head.Window == 0 {
+		return
+	}
+	if c.isEmpty() {
+		c.head.Oldest = records[0].Time
+	}
+	c.store.Cell(copiesCellID(c.groupShard)).Set(tabCopy, packing.NumberKey(c.head.Next), &outboxBlock{records}, 0)
+	c.head.Next++
+	c.changed = true
+}
+
+// trimBehind follows the acknowledgement of some records, of which the last was emitted at a log time.
+func (c *outboxCopies) trimBehind(delivered state.Time, records int) {
+	c.deleteBefore(delivered-c.head.Window, records+copiesPerStep)
+}
+
+// deleteBefore deletes up to limit blocks that were emitted before a log time.
+func (c *outboxCopies) deleteBefore(horizon state.Time, limit int) {
+	for ; limit > 0 && !c.isEmpty() && c.head.Oldest < horizon; limit-- {
+		cell := c.store.Cell(copiesCellID(c.groupShard))
+		cell.Delete(tabCopy, packing.NumberKey(c.head.First))
+		c.head.First++
+		c.changed = true
+		if next, ok := cell.Get(tabCopy, packing.NumberKey(c.head.First)).(*outboxBlock); ok {
+			c.head.Oldest = next.Records[0].Time
+		}
+	}
+}
+
+// nextDue returns the log time from which the oldest block is too old, or 0.
+func (c *outboxCopies) nextDue() state.Time {
+	if c.isEmpty() {
+		return 0
+	}
+	return c.head.Oldest + maxCopyAge + 1
+}
+
+func (c *outboxCopies) flushEntry() {
+	c.deleteBefore(c.logTime-maxCopyAge, copiesPerStep)
+	if c.changed {
+		c.changed = false
+		c.store.Cell(copiesCellID(c.groupShard)).Set(tabCopiesHead, "", new(c.head), 0)
+	}
+}
+
+// VisitCopies visits a group's copies of output records in order of emission, with their payloads decoded. The last
+// copies may be of records that are still pending. It ends at the first error of fn.
+func VisitCopies(cfg *Config, r state.Reader, fn func(*operators.Record) error) (err error) {
+	cell := copiesCellID(GroupShard(cfg.Shards, cfg.Group))
+	row, err := r.Get(cell, tabCopiesHead, "")
+	head, ok := row.(*copiesHead)
+	if !ok {
+		return err
+	}
+	scanErr := r.Scan(cell, tabCopy, "", packing.NumberKey(head.First), func(_ string, block state.Visitable) bool {
+		for _, stored := range block.(*outboxBlock).Records {
+			record := new(*stored)
+			if err = decodeRecord(cfg, record); err == nil {
+				err = fn(record)
+			}
+			if err != nil {
+				return false
+			}
+		}
+		return true
+	})
+	if err != nil {
+		return err
+	}
+	return scanErr
+}
+
+func decodeRecord(cfg *Config, r *operators.Record) error {
+	if r.Payload.Value != nil {
+		return nil
+	}
+	if r.Payload.Value = NewPayload(cfg.Plan, r); r.Payload.Value == nil {
+		return fmt.Errorf("record %s: the topology no longer has the type %s", r.ID, r.Type)
+	}
+	if err := cfg.Codec.Decode(r.Payload.Raw, r.Payload.Value); err != nil {
+		return fmt.Errorf("decode record %s: %w", r.ID, err)
+	}
+	return nil
+}

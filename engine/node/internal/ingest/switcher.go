@@ -1,0 +1,223 @@
+package ingest
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/engine/node/internal/config"
+	"anabranch.dev/engine/node/internal/datadir"
+	"anabranch.dev/engine/node/internal/rpc"
+	"anabranch.dev/internal/lib/wait"
+)
+
+// Switcher moves the cluster to a mirror of its Kafka, on command. It first plans everything, then has the groups'
+// leaders fill the gaps in the output topics, and then resumes the inputs.
+//
+// It stores nothing. Each step is skipped for the groups and partitions that have taken it, so an interrupted switch is
+// finished by another command, on any node.
+type Switcher struct {
+	cfg       *config.Config
+	dir       *datadir.Directory
+	transport *rpc.Transport
+	inputs    *InputMover
+	outputs   *OutputMover
+
+	queue chan *switchJob // to Run; it has room for the one job that is not done
+
+	mu   sync.Mutex // guards last
+	last *switchJob
+}
+
+// switchJob outlasts the requests that wait for it, because a switch may take longer than a request may.
+type switchJob struct {
+	request connectors.SwitchRequest
+	done    chan struct{}
+	report  connectors.SwitchReport // these are set before done is closed
+	err     error
+}
+
+// NewSwitcher returns the switcher of a node. Nothing runs before [Switcher.Run].
+func NewSwitcher(cfg *config.Config, dir *datadir.Directory, transport *rpc.Transport, inputs *InputMover, outputs *OutputMover) *Switcher {
+	return &Switcher{cfg: cfg, dir: dir, transport: transport, inputs: inputs, outputs: outputs, queue: make(chan *switchJob, 1)}
+}
+
+const (
+	switchTimeout = time.Hour
+	// switchPatience is how long one request waits for the job.
+	switchPatience = 5 * time.Second
+	// mirrorSilence is how long the output topics must not grow for the mirror to count as stopped.
+	mirrorSilence = 2 * time.Second
+)
+
+// Run carries out switches, one at a time, until ctx ends.
+func (sw *Switcher) Run(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case job := <-sw.queue:
+			bounded, cancel := context.WithTimeout(ctx, switchTimeout)
+			job.report, job.err = sw.runSwitch(bounded, &job.request)
+			cancel()
+			close(job.done)
+		}
+	}
+}
+
+// SwitchKafka implements [connectors.KafkaSwitcher].
+func (sw *Switcher) SwitchKafka(ctx context.Context, q connectors.SwitchRequest) (connectors.SwitchReport, error) {
+	job, err := sw.findOrStartJob(q)
+	if err != nil {
+		return connectors.SwitchReport{}, err
+	}
+	patience := switchPatience
+	if deadline, ok := ctx.Deadline(); ok {
+		patience = min(patience, time.Until(deadline)/2)
+	}
+	select {
+	case <-job.done:
+		return job.report, job.err
+	case <-time.After(patience):
+		return connectors.SwitchReport{}, nil
+	case <-ctx.Done():
+		return connectors.SwitchReport{}, ctx.Err()
+	}
+}
+
+func (sw *Switcher) findOrStartJob(q connectors.SwitchRequest) (*switchJob, error) {
+	sw.mu.Lock()
+	defer sw.mu.Unlock()
+	if last := sw.last; last != nil {
+		before := &last.request
+		if before.ID == q.ID {
+			if before.DryRun != q.DryRun || !slices.Equal(before.Resend, q.Resend) || !maps.Equal(before.Starts, q.Starts) {
+				return nil, fmt.Errorf("the id %q was used for a different request", q.ID)
+			}
+			return last, nil
+		}
+		select {
+		case <-last.done:
+		default:
+			return nil, fmt.Errorf("another switch is still running on node %s; try again when it has ended", sw.cfg.ID)
+		}
+	}
+	sw.last = &switchJob{request: q, done: make(chan struct{})}
+	sw.queue <- sw.last
+	return sw.last, nil
+}
+
+func (sw *Switcher) runSwitch(ctx context.Context, q *connectors.SwitchRequest) (report connectors.SwitchReport, err error) {
+	m, err := openMirror(sw.cfg)
+	if err != nil {
+		return report, err
+	}
+	defer m.close()
+	inputs, err := sw.inputs.planSwitch(ctx, m, q.Starts)
+	if err != nil {
+		return report, err
+	}
+	if report.Cluster, report.Warnings, err = sw.compareClusters(ctx); err != nil {
+		return report, err
+	}
+	report.Inputs, report.Warnings = inputs.inputs, append(report.Warnings, inputs.warnings...)
+	outputs, err := sw.outputs.planSwitch(ctx, m, q.Resend)
+	if err != nil {
+		return report, err
+	}
+	report.Groups = outputs.groups
+	switch isWritten, err := sw.isMirrorRunning(ctx, m, outputs); {
+	case err != nil:
+		return report, err
+	case isWritten && !q.DryRun:
+		return report, errMirrorRuns
+	case isWritten:
+		report.Warnings = append(report.Warnings, errMirrorRuns.Error())
+	}
+	if len(inputs.inputs) > 0 && len(outputs.groups) == 0 {
+		report.Warnings = append(report.Warnings, "all groups already deliver to this Kafka, so no output was compared or resent")
+	}
+	if report.Outputs, err = sw.outputs.switchGroups(ctx, outputs, q.DryRun, inputs.hasMoves); err != nil {
+		return report, err
+	}
+	if !q.DryRun {
+		if err := sw.inputs.applyControls(ctx, inputs.controls); err != nil {
+			return report, err
+		}
+	}
+	report.Done = true
+	return report, nil
+}
+
+var errMirrorRuns = errors.New("records are still being written to the output topics: stop the mirror first, " +
+	"because it could copy records that were resent or already applied")
+
+// isMirrorRunning watches the output topics. It can tell only while no group delivers to them.
+func (sw *Switcher) isMirrorRunning(ctx context.Context, m *mirrorReader, plan *outputPlan) (bool, error) {
+	if len(plan.groups) < sw.cfg.Groups {
+		return false, nil
+	}
+	names := slices.Collect(maps.Keys(plan.topics))
+	before, err := m.describeTopics(ctx, names) // the plan may have waited for transaction markers
+	if err != nil {
+		return false, err
+	}
+	if !wait.Sleep(ctx, mirrorSilence) {
+		return false, ctx.Err()
+	}
+	now, err := m.describeTopics(ctx, names)
+	if err != nil {
+		return false, err
+	}
+	return !maps.EqualFunc(before, now, func(a, b *mirrorTopic) bool { return maps.Equal(a.ends, b.ends) }), nil
+}
+
+// compareClusters returns the id of the Kafka cluster that all nodes reach. A node that still reads the old cluster
+// would move the positions that the plan is made of.
+func (sw *Switcher) compareClusters(ctx context.Context) (cluster string, warnings []string, err error) {
+	own, err := sw.serveCluster(ctx, nil)
+	if err != nil {
+		return "", nil, err
+	}
+	for _, member := range sw.dir.Identity().Members {
+		if member.ID == sw.cfg.ID {
+			continue
+		}
+		bounded, cancel := context.WithTimeout(ctx, rpc.ContactTimeout)
+		theirs, err := rpc.CallNode[clusterAnswer](bounded, sw.transport, member.ID, callKafkaCluster, &rpc.Empty{})
+		cancel()
+		switch {
+		case err != nil:
+			warnings = append(warnings, fmt.Sprintf("it is not known which Kafka node %s reaches (%v): "+
+				"check its kafka.brokers", member.ID, err))
+		case theirs.ID != own.ID:
+			return "", nil, fmt.Errorf("node %s reaches the Kafka cluster %s, and node %s reaches %s: "+
+				"set the same kafka.brokers on every node, and restart them",
+				sw.cfg.ID, cmp.Or(own.ID, "without an id"), member.ID, cmp.Or(theirs.ID, "one without an id"))
+		}
+	}
+	return own.ID, warnings, nil
+}
+
+func (sw *Switcher) serveCluster(ctx context.Context, _ *rpc.Empty) (*clusterAnswer, error) {
+	m, err := openMirror(sw.cfg)
+	if err != nil {
+		return nil, err
+	}
+	defer m.close()
+	a := &clusterAnswer{}
+	if identifier, ok := m.fetcher.(connectors.ClusterIdentifier); ok {
+		a.ID, err = identifier.IdentifyCluster(ctx)
+	}
+	return a, err
+}
+
+type clusterAnswer struct {
+	ID string `v:"id"`
+}

@@ -1,0 +1,352 @@
+package ingest
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/engine/core"
+	"anabranch.dev/engine/group"
+	"anabranch.dev/engine/leader"
+	"anabranch.dev/engine/node/internal/config"
+	"anabranch.dev/engine/node/internal/ingest/resume"
+	"anabranch.dev/engine/node/internal/replica"
+	"anabranch.dev/engine/node/internal/rpc"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/wait"
+)
+
+// InputMover resumes, on command, the inputs whose records are gone or are in another topic now. It only proposes
+// openings and gaps, which are recorded in the groups' logs; partitions.go closes what they replace. It has no state,
+// and each command may be repeated.
+type InputMover struct {
+	cfg        *config.Config
+	placements *replica.Placements
+	replicas   *replica.Set
+	router     *rpc.Router
+	topics     *Topics
+	open       *OpenPartitions
+	inputs     *Inputs
+}
+
+// NewInputMover returns the input mover of a node.
+func NewInputMover(
+	cfg *config.Config, placements *replica.Placements, replicas *replica.Set, router *rpc.Router, topics *Topics,
+	open *OpenPartitions, inputs *Inputs,
+) *InputMover {
+	return &InputMover{cfg: cfg, placements: placements, replicas: replicas, router: router, topics: topics, open: open,
+		inputs: inputs}
+}
+
+var errNeedsFailoverLevel = fmt.Errorf("this needs feature level %d: run 'anabranch cluster upgrade' first",
+	feature.KafkaFailover)
+
+// inputSurvey is the input topics as Kafka has them now, and the groups' positions from just afterwards.
+type inputSurvey struct {
+	*openSet
+	table  *topicTable
+	mirror map[string]*mirrorTopic
+}
+
+func (im *InputMover) surveyInputs(ctx context.Context, m *mirrorReader) (s inputSurvey, err error) {
+	if im.replicas.HighestLevel() < feature.KafkaFailover {
+		return s, errNeedsFailoverLevel
+	}
+	if err := im.topics.adoptNewestList(ctx); err != nil {
+		return s, err
+	}
+	s.table = im.topics.table.Load()
+	var names []string
+	for _, t := range s.table.list {
+		names = append(names, t.Name)
+	}
+	if s.mirror, err = m.describeTopics(ctx, names); err != nil {
+		return s, err
+	}
+	s.openSet, err = im.open.fetchAll(ctx)
+	return s, err
+}
+
+func (s *inputSurvey) checkTopics(names []string) error {
+	for _, name := range names {
+		if s.table.findTopic(name) == nil {
+			return fmt.Errorf("%s is not an input topic of this cluster", name)
+		}
+	}
+	return nil
+}
+
+// inputPlan is where the replaced partitions continue in a mirror.
+type inputPlan struct {
+	inputs   []connectors.ResumedInput
+	controls []core.Control // one for each of inputs
+	warnings []string
+	hasMoves bool
+}
+
+// planSwitch only reads. It fails if any partition cannot be placed, and names each of those.
+func (im *InputMover) planSwitch(ctx context.Context, m *mirrorReader, starts map[string]string) (*inputPlan, error) {
+	s, err := im.surveyInputs(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.checkTopics(slices.Sorted(maps.Keys(starts))); err != nil {
+		return nil, err
+	}
+	plan := &inputPlan{hasMoves: s.hasMoves}
+	var placings []*placing
+	for _, t := range s.table.list {
+		topic := s.mirror[t.Name]
+		if topic == nil {
+			if len(s.topics[t.alias]) > 0 {
+				plan.warnings = append(plan.warnings,
+					fmt.Sprintf("the input topic %s does not exist: create or mirror it, then run this command again", t.Name))
+			}
+			continue
+		}
+		for _, old := range s.listReplaced(t.alias, topic.TopicID, topic.Partitions) {
+			p, err := beginPlacing(ctx, m, topic, old, starts[t.Name])
+			if err != nil {
+				return nil, err
+			}
+			placings = append(placings, p)
+		}
+	}
+	scans := map[connectors.PartitionID]*partitionScan{}
+	for _, p := range placings {
+		if p.search != nil {
+			scans[p.id] = &p.scan
+		}
+	}
+	if err := m.runScans(ctx, scans); err != nil {
+		return nil, err
+	}
+	lastTimes, err := m.readLastTimes(ctx, s.mirror)
+	if err != nil {
+		return nil, err
+	}
+	slices.SortStableFunc(placings, func(a, b *placing) int {
+		return cmp.Or(cmp.Compare(a.id.Topic, b.id.Topic), cmp.Compare(a.id.Partition, b.id.Partition))
+	})
+	var faults []error
+	for _, p := range placings {
+		faults = append(faults, p.finish())
+		p.input.CompleteThrough = max(p.old.Resume.Bookmark.Latest, lastTimes[p.id])
+		plan.inputs, plan.controls = append(plan.inputs, p.input), append(plan.controls, p.makeControl())
+	}
+	return plan, errors.Join(faults...)
+}
+
+// placing is the search for the offset of one partition in a mirror.
+type placing struct {
+	id     connectors.PartitionID
+	old    openPartition
+	input  connectors.ResumedInput
+	search *resume.Search // nil if the offset is known without one
+	scan   partitionScan
+}
+
+func beginPlacing(ctx context.Context, m *mirrorReader, t *mirrorTopic, old openPartition, start string) (*placing, error) {
+	n := int32(old.Partition.Partition)
+	if n >= t.Partitions {
+		return nil, fmt.Errorf("%s has %d partitions, but its partition %d was being read, so the topic is no mirror: "+
+			"add the partitions, or run 'anabranch cluster accept-gap %s'", t.Name, t.Partitions, n, t.Name)
+	}
+	p := &placing{id: t.partitionID(n), old: old,
+		input: connectors.ResumedInput{Topic: t.Name, Partition: n, OldOffset: old.Next, End: t.ends[n]}}
+	given, isGiven, err := findGivenOffset(ctx, m, t, n, start)
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("start of %s: %w", t.Name, err)
+	case isGiven:
+		p.input.Offset, p.input.Method = given, connectors.ResumeGiven
+	case old.Next == 0 && old.Resume.Bookmark.Records == 0:
+		p.input.Offset, p.input.Method = t.Starts[n], connectors.ResumeUnread
+	default:
+		p.search = resume.NewSearch(&old.Resume)
+		p.scan = partitionScan{next: t.Starts[n], end: t.ends[n], visit: p.search.AddRecord}
+		if from := p.search.From(); from > 0 { // Kafka's search passes over records without a timestamp
+			p.scan.next, err = findOffset(ctx, m.fetcher, t.Name, n, from)
+		}
+	}
+	return p, err
+}
+
+// findGivenOffset returns the offset that a start stands for. A list of offsets may leave a partition out.
+func findGivenOffset(ctx context.Context, m *mirrorReader, t *mirrorTopic, n int32, text string) (offset int64, isGiven bool, err error) {
+	start, err := connectors.ParseStart(text)
+	offset, isListed := start.Offsets[n]
+	switch {
+	case err != nil, text == "", start.Offsets != nil && !isListed:
+		return 0, false, err
+	case text == "earliest":
+		return t.Starts[n], true, nil
+	case start.Latest:
+		return t.ends[n], true, nil
+	case start.Time != 0:
+		offset, err = findOffset(ctx, m.fetcher, t.Name, n, start.Time)
+		return offset, true, err
+	case !isListed:
+		offset = start.Offset
+	}
+	if offset < t.Starts[n] || offset > t.ends[n] {
+		return 0, false, fmt.Errorf("partition %d needs an offset from %d to %d", n, t.Starts[n], t.ends[n])
+	}
+	return offset, true, nil
+}
+
+func (p *placing) finish() (err error) {
+	if p.search == nil {
+		return nil
+	}
+	if p.input.Offset, p.input.Method, err = p.search.Finish(p.scan.next); err != nil {
+		return fmt.Errorf("%s partition %d: %w; give its offset with --start %s=%d:OFFSET",
+			p.id.Topic, p.id.Partition, err, p.id.Topic, p.id.Partition)
+	}
+	return nil
+}
+
+func (p *placing) makeControl() core.Control {
+	successor, carried := p.old.Partition, p.old.Resume
+	successor.TopicID = p.id.TopicID
+	carried.IDShift += p.old.Next - p.input.Offset
+	return core.Control{Kind: core.ControlOpen, Partition: &successor, From: p.input.Offset, Resume: &carried}
+}
+
+// AcceptGaps implements [connectors.KafkaSwitcher].
+func (im *InputMover) AcceptGaps(ctx context.Context, topics []string, dryRun bool) (gaps []connectors.Gap, err error) {
+	m, err := openMirror(im.cfg)
+	if err != nil {
+		return nil, err
+	}
+	defer m.close()
+	s, err := im.surveyInputs(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.checkTopics(topics); err != nil {
+		return nil, err
+	}
+	var controls []core.Control
+	for _, t := range s.table.list {
+		topic := s.mirror[t.Name]
+		if topic == nil || len(topics) > 0 && !slices.Contains(topics, t.Name) {
+			continue
+		}
+		replaced := s.listReplaced(t.alias, topic.TopicID, topic.Partitions)
+		for n := range topic.Partitions {
+			p, first := core.Partition{Topic: t.alias, TopicID: topic.TopicID, Partition: int64(n)}, topic.Starts[n]
+			switch open := s.findPartition(p); {
+			case open != nil && open.Next < first:
+				gaps = append(gaps, connectors.Gap{Topic: t.Name, Partition: n, Reason: leader.GapRetention, From: open.Next, Resume: first})
+				controls = append(controls,
+					core.Control{Kind: core.ControlGap, Partition: &p, From: open.Next, To: first, Reason: leader.GapRetention})
+			case open == nil && len(replaced) > 0:
+				gap, err := describeRecreation(ctx, m, topic, n, replaced)
+				if err != nil {
+					return nil, err
+				}
+				gaps = append(gaps, gap)
+				controls = append(controls, core.Control{Kind: core.ControlOpen, Partition: &p, From: first, Reason: gap.Reason})
+			}
+		}
+	}
+	if dryRun {
+		return gaps, nil
+	}
+	for _, gap := range gaps {
+		if gap.HasOldRecords && len(topics) == 0 {
+			return nil, fmt.Errorf("%s has records that are as old as those already applied: if it is a mirror, run "+
+				"'anabranch cluster switch-kafka'; to read it from its start nevertheless, name the topic", gap.Topic)
+		}
+	}
+	return gaps, im.applyControls(ctx, controls)
+}
+
+func describeRecreation(ctx context.Context, m *mirrorReader, t *mirrorTopic, n int32, replaced []openPartition) (gap connectors.Gap, err error) {
+	gap = connectors.Gap{Topic: t.Name, Partition: n, Reason: leader.GapRecreated, Resume: t.Starts[n]}
+	for _, old := range replaced {
+		if old.Partition.Partition == int64(n) {
+			gap.From = old.Next
+			gap.HasOldRecords, err = hasOldRecords(ctx, m.fetcher, t.Name, &old)
+		}
+	}
+	return gap, err
+}
+
+// closeTimeout is how long the groups may take to close the partitions that were replaced.
+const closeTimeout = 8 * time.Second
+
+// applyControls gives each control to the group that has its partition, and waits until the replaced partitions
+// are closed.
+func (im *InputMover) applyControls(ctx context.Context, controls []core.Control) error {
+	byGroup := make([][]core.Control, im.cfg.Groups)
+	for _, c := range controls {
+		id := im.placements.GroupOf(core.PartitionShard(*c.Partition, im.cfg.Plan, im.placements.Sharding()))
+		byGroup[id] = append(byGroup[id], c)
+	}
+	for id, own := range byGroup {
+		if err := im.sendControls(ctx, id, own); err != nil {
+			return err
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, closeTimeout)
+	defer cancel()
+	for {
+		for id := range byGroup { // without controls, a leader only makes its list again
+			if err := im.sendControls(ctx, id, nil); err != nil {
+				return err
+			}
+		}
+		open, err := im.open.fetchAll(ctx)
+		isPending := func(c core.Control) bool { return len(open.topics[c.Partition.Topic]) > 1 }
+		if err == nil && !slices.ContainsFunc(controls, isPending) {
+			return nil
+		}
+		if !wait.Sleep(ctx, kafkaRetryEvery) {
+			return fmt.Errorf("the inputs were resumed, but not all groups have closed the old partitions yet: %w", ctx.Err())
+		}
+	}
+}
+
+func (im *InputMover) sendControls(ctx context.Context, id int, controls []core.Control) error {
+	q := &resumeRequest{Group: uint64(id), Controls: controls}
+	_, err := rpc.RouteToGroup(ctx, im.router, id, callResumeInputs, rpc.Idempotent, q, rpc.WithEmptyAnswer(im.serveResume))
+	if err != nil {
+		return fmt.Errorf("resume the inputs of group %d: %w", id, err)
+	}
+	return nil
+}
+
+func (im *InputMover) serveResume(ctx context.Context, q *resumeRequest) error {
+	return im.replicas.WithLeader(int(q.Group), func(g *group.Group) error {
+		defer im.inputs.reassignPartitions()
+		for _, c := range q.Controls {
+			if c.Kind != core.ControlOpen && c.Kind != core.ControlGap || c.Partition == nil {
+				return fmt.Errorf("control %q does not resume an input", c.Kind)
+			}
+			reply, err := g.SubmitControl(ctx, c)
+			switch {
+			case err != nil:
+				return err
+			case reply.Code == "gap_elsewhere": // the partition has passed the gap
+			case reply.Outcome != core.OutcomeApplied:
+				return fmt.Errorf("partition %s was not resumed: %s; run the command again", c.Partition, reply.Code)
+			default:
+				im.cfg.Log.Info("input resumed by command", "group", q.Group, "topic", kafkaName(im.cfg, c.Partition.Topic),
+					"partition", c.Partition.Partition, "offset", max(c.From, c.To), "reason", cmp.Or(c.Reason, "mirror"))
+			}
+		}
+		return nil
+	})
+}
+
+type resumeRequest struct {
+	Group    uint64         `v:"group"`
+	Controls []core.Control `v:"controls"`
+}
