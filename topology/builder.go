@@ -97,8 +97,8 @@ func InputTopic(b *Builder, alias string, first bool) {
 // OptionalOutput describes an output topic that a cluster can do without; see [Topic].
 func OptionalOutput(b *Builder, alias string) { b.ensureTopic(alias, false).Optional = true }
 
-// ResentOutput describes an output topic that must have no gaps after a switch to a mirror of Kafka. The gaps of other
-// output topics are only reported, because a late record may do harm.
+// ResentOutput describes an output topic that must have no gaps after a switch to a mirror of Kafka. A compacted topic
+// needs no such declaration. The gaps of other output topics are only reported, because a late record may do harm.
 func ResentOutput(b *Builder, alias string) { b.ensureTopic(alias, false).Resent = true }
 
 func (b *Builder) ensureTopic(alias string, input bool) *Topic {

@@ -24,7 +24,11 @@ var errKafkaSwitched = errors.New("delivery has switched to another Kafka cluste
 
 func newKafkaBinder(cfg *Config, c *core.Core) kafkaBinder {
 	b := kafkaBinder{isBound: c.KafkaBinding().Cluster != ""}
-	if window := state.Time(cfg.ResendWindow.Microseconds()); window != c.ResendWindow() {
+	window := state.Time(cfg.ResendWindow.Microseconds())
+	if cfg.Core.Clock == core.ClockReplay { // log time would not say how long ago a record was delivered
+		window = 0
+	}
+	if window != c.ResendWindow() {
 		b.pending = append(b.pending, &core.Control{Kind: core.ControlResend, To: int64(window)})
 	}
 	return b

@@ -73,7 +73,8 @@ func (rs *resender) describeTopic(alias string) (topic topology.Topic) {
 			topic = t
 		}
 	}
-	topic.Resent = topic.Resent || slices.Contains(rs.resend, alias)
+	// A compacted topic holds state, which would stay wrong without its latest record.
+	topic.Resent = topic.Resent || topic.Compacted || slices.Contains(rs.resend, alias)
 	return topic
 }
 

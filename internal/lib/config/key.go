@@ -91,7 +91,8 @@ func (c *Config) bindKafkaKeys(p *optionalSections) []key {
 		// What to do when Kafka has lost unread records. See docs/operate/on-call.md#gaps.
 		{"kafka.on_gap", textVar(&k.OnGap, "stop", oneOf("stop", "skip")), false},
 		// How long copies of delivered output records are kept, so that a standby Kafka can be given those that its
-		// mirror lacks. Set it above the mirror's longest lag. See docs/operate/kafka-failover.md#the-resend-window.
+		// mirror lacks. Set it above the mirror's longest lag. Not used under the replay clock. See
+		// docs/operate/kafka-failover.md#the-resend-window.
 		{"kafka.resend_window", durationVar(&k.ResendWindow, 0, 0, 6*time.Hour), false},
 		// How long windows and store visits wait for out-of-order events, in event time. Later events can be rejected
 		// as `late`. Not used under the replay clock.

@@ -58,8 +58,8 @@ func (c Config) Validate() error {
 	oneOf("clock", c.Clock, ClockWall, ClockReplay)
 	oneOf("delivery", c.Delivery, ExactlyOnce, AtLeastOnce)
 	oneOf("on_gap", c.OnGap, GapStop, GapSkip)
-	if c.ResendWindow < 0 || c.ResendWindow > 0 && c.Clock == ClockReplay {
-		fault("resend_window is %v; want 0 or more, and 0 under the replay clock", c.ResendWindow)
+	if c.ResendWindow < 0 {
+		fault("resend_window is %v; want 0 or more", c.ResendWindow)
 	}
 	if c.Lateness < 0 {
 		fault("lateness is %v; want 0 or more", c.Lateness)

@@ -20,9 +20,9 @@ func newClusterSwitchKafka() *cobra.Command {
 		Short: "Continue on a mirror of the Kafka topics",
 		Long: `First stop the mirror, set kafka.brokers to the standby cluster on every node, and restart
 the nodes. This command then finds the last applied record of each input partition in the
-mirror, and resumes after it. Within kafka.resend_window, it resends the allocation records
-that the mirror lacks, and reports the gaps of the other output topics. If the command is
-interrupted, run it again. See docs/operate/kafka-failover.md.`,
+mirror, and resumes after it. Within kafka.resend_window, it resends the missing records of
+the allocations topic and of compacted topics, and reports the gaps of the other output
+topics. If the command is interrupted, run it again. See docs/operate/kafka-failover.md.`,
 		Example: `  anabranch cluster switch-kafka --dry-run
   anabranch cluster switch-kafka --resend retail.alerts`,
 		Args: cobra.NoArgs,
@@ -75,7 +75,7 @@ func printSwitch(w *ui.Page, a *clusterapi.SwitchAnswerBody, dryRun bool) {
 	warnings := a.Warnings
 	for _, t := range a.Outputs {
 		outputs.AddRow(t.Topic, t.Checked, t.Resent, t.Missing, formatKafkaTime(t.From), formatKafkaTime(t.Until))
-		warnings = append(warnings, describeOutputGaps(&t)...)
+		warnings = append(warnings, describeOutputGaps(&t, dryRun)...)
 	}
 	w.PrintFilledTables(inputs, outputs)
 	if inputs.Len()+outputs.Len() > 0 {
@@ -98,16 +98,17 @@ func printSwitch(w *ui.Page, a *clusterapi.SwitchAnswerBody, dryRun bool) {
 	}
 }
 
-func describeOutputGaps(t *clusterapi.ComparedOutputBody) (warnings []string) {
-	if t.Missing > 0 {
-		warnings = append(warnings, fmt.Sprintf("%s lacks %d records that are resent only with --resend %s",
-			t.Topic, t.Missing, t.Topic))
+func describeOutputGaps(t *clusterapi.ComparedOutputBody, dryRun bool) (warnings []string) {
+	if gap := fmt.Sprintf("%s lacks %d records", t.Topic, t.Missing); t.Missing > 0 && dryRun {
+		warnings = append(warnings, gap+"; to resend them, add --resend "+t.Topic)
+	} else if t.Missing > 0 {
+		warnings = append(warnings, gap+", which were not resent")
 	}
 	switch {
 	case !t.IsUnchecked:
 	case t.MirroredUntil.IsZero():
-		warnings = append(warnings, fmt.Sprintf("%s is empty in the mirror, and kafka.resend_window does not reach back "+
-			"to its first record, if it had any", t.Topic))
+		warnings = append(warnings, fmt.Sprintf("%s is empty in the mirror; any records from before kafka.resend_window "+
+			"are missing", t.Topic))
 	default:
 		warnings = append(warnings, fmt.Sprintf("%s may lack records from after %s, because kafka.resend_window does "+
 			"not reach back that far", t.Topic, formatKafkaTime(t.MirroredUntil)))
