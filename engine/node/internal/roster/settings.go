@@ -22,6 +22,8 @@ type Settings struct {
 	Lateness    int64    `v:"lateness"` // microseconds
 	Fingerprint string   `v:"fingerprint"`
 	Topics      []string `v:"topics"` // alias=name, sorted; see also dedicatedMark
+	// ResendWindow is text, so that it is empty in a hello of an earlier feature level.
+	ResendWindow string `v:"resend_window" since:"feature.KafkaFailover"`
 }
 
 // SettingsOf returns the settings of a configuration, in the form in which nodes compare them.
@@ -29,7 +31,7 @@ func SettingsOf(cfg *config.Config) Settings {
 	s := Settings{
 		Cluster: cfg.Cluster, Topology: cfg.Plan.Name, Shards: int64(cfg.Shards), Groups: int64(cfg.Groups),
 		Clock: cfg.Clock, Durability: cfg.Durability, Delivery: cfg.Delivery, OnGap: cfg.OnGap,
-		Lateness: cfg.Lateness.Microseconds(), Fingerprint: cfg.Fingerprint,
+		Lateness: cfg.Lateness.Microseconds(), Fingerprint: cfg.Fingerprint, ResendWindow: cfg.ResendWindow.String(),
 	}
 	if cfg.PhoneRegion != "" {
 		// The region changes pseudonyms, as the key does, and a hello can't gain a field for
@@ -84,6 +86,9 @@ func (s *Settings) ListDifferences(other *Settings) (differs []string) {
 	check("durability", s.Durability, other.Durability)
 	check("delivery", s.Delivery, other.Delivery)
 	check("on_gap", s.OnGap, other.OnGap)
+	if s.ResendWindow != "" && other.ResendWindow != "" {
+		check("resend_window", s.ResendWindow, other.ResendWindow)
+	}
 	check("lateness", time.Duration(s.Lateness)*time.Microsecond, time.Duration(other.Lateness)*time.Microsecond)
 	check("pseudonym key's fingerprint", s.Fingerprint, other.Fingerprint)
 	check("topics", s.describeTopics(), other.describeTopics())

@@ -138,12 +138,21 @@ func (x *Settings) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(11).String(x.Cluster).String(x.Topology).Int(x.Shards).Int(x.Groups).String(x.Clock).String(x.Durability).String(x.Delivery).String(x.OnGap).
 			Int(x.Lateness).String(x.Fingerprint).Strings(e, x.Topics))
+		if e.Level() >= feature.KafkaFailover {
+			e.End(e.Fields(1).String(x.ResendWindow))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(10).String(&x.Cluster).String(&x.Topology).Int(&x.Shards).Int(&x.Groups).String(&x.Clock).String(&x.Durability).String(&x.Delivery).String(&x.OnGap).
 			Int(&x.Lateness).String(&x.Fingerprint)
 		state.VisitStrings(v, "topics", &x.Topics)
+		if d.Level() >= feature.KafkaFailover {
+			d.Fields(1).String(&x.ResendWindow)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(67 + len(x.Cluster) + len(x.Topology) + len(x.Clock) + len(x.Durability) + len(x.Delivery) + len(x.OnGap) + len(x.Fingerprint)).AddStrings(x.Topics)
+		if b.Level() >= feature.KafkaFailover {
+			b.Add(5 + len(x.ResendWindow))
+		}
 	} else {
 		v.String("cluster", &x.Cluster)
 		v.String("topology", &x.Topology)
@@ -156,5 +165,8 @@ func (x *Settings) Visit(v state.Visitor) {
 		v.Int("lateness", &x.Lateness)
 		v.String("fingerprint", &x.Fingerprint)
 		state.VisitStrings(v, "topics", &x.Topics)
+		if v.Level() >= feature.KafkaFailover {
+			v.String("resend_window", &x.ResendWindow)
+		}
 	}
 }
