@@ -22,8 +22,9 @@ func (c *Config) newClient(more ...kgo.Opt) (*kgo.Client, error) {
 	opts := []kgo.Opt{
 		kgo.SeedBrokers(c.Brokers...),
 		kgo.ClientID("anabranch"),
-		kgo.DialTimeout(dialTimeout),
+		kgo.Dialer(brokerDialer.dialHost),
 		kgo.RetryTimeout(c.TransactionTimeout),
+		kgo.RequestRetries(maxRequestRetries),
 		// The defaults, 250 ms and 5 s, would be the largest part of a failover.
 		kgo.RetryBackoffFn(retryBackoff),
 		kgo.MetadataMinAge(50 * time.Millisecond),
@@ -48,9 +49,12 @@ func (c *Config) newClient(more ...kgo.Opt) (*kgo.Client, error) {
 	return kgo.NewClient(append(opts, more...)...)
 }
 
-// retryBackoff doubles from 20 ms to 1 s.
+// maxRequestRetries lets the retries of a request last as long as Kafka needs to replace a dead broker.
+const maxRequestRetries = 60
+
+// retryBackoff doubles from 20 ms to 250 ms. Decisions may wait that long after Kafka has replaced a dead broker.
 func retryBackoff(tries int) time.Duration {
-	return min(20*time.Millisecond<<min(max(tries-1, 0), 6), time.Second)
+	return min(20*time.Millisecond<<min(max(tries-1, 0), 6), 250*time.Millisecond)
 }
 
 // awaitRetry sleeps for the backoff. It returns false if ctx ends first.

@@ -8,13 +8,9 @@ import (
 	"log/slog"
 	"net"
 	"sync"
-	"time"
 
 	"anabranch.dev/internal/lib/reload"
 )
-
-// dialTimeout bounds a connection together with its TLS handshake.
-const dialTimeout = 3 * time.Second
 
 // tlsFiles are shared by the clients of one [TLS], so that a new leader can connect while a file is half written.
 type tlsFiles struct {
@@ -47,7 +43,11 @@ func (t *TLS) CheckFiles() error {
 
 // dialBroker looks at the files for each connection, because they are renewed while we run.
 func (t *TLS) dialBroker(ctx context.Context, network, address string) (net.Conn, error) {
-	conf := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: t.ServerName}
+	host, _, err := net.SplitHostPort(address)
+	if err != nil {
+		return nil, err
+	}
+	conf := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: cmp.Or(t.ServerName, host)}
 	if authorities := t.files.authorities; authorities != nil {
 		authorities.Refresh()
 		conf.RootCAs = authorities.Current()
@@ -56,6 +56,16 @@ func (t *TLS) dialBroker(ctx context.Context, network, address string) (net.Conn
 		certificate.Refresh()
 		conf.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return certificate.Current(), nil }
 	}
-	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: dialTimeout}, Config: conf}
-	return dialer.DialContext(ctx, network, address)
+	raw, err := brokerDialer.dialHost(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	defer cancel()
+	conn := tls.Client(raw, conf)
+	if err := conn.HandshakeContext(ctx); err != nil {
+		raw.Close() // the handshake's error is the one to report
+		return nil, err
+	}
+	return conn, nil
 }
