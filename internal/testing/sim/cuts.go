@@ -39,10 +39,11 @@ type cuts struct {
 	isOver   bool       // the workload has no more input
 }
 
-// withCuts leaves out the faults that stop decisions or move leadership themselves.
+// withCuts leaves out the faults that stop decisions or move leadership themselves. That includes random message loss,
+// under which busy lanes may never be empty.
 func (c Config) withCuts() Config {
 	if c.Cuts {
-		others := []string{Crashes, Elections, Halts, Clocks, Brokers, Moves, Upgrades, Twins, ProgressLosses}
+		others := []string{Crashes, Elections, Halts, Clocks, Brokers, Networks, Moves, Upgrades, Twins, ProgressLosses}
 		c.Calm, c.Without = true, slices.Concat(c.Without, others)
 	}
 	return c
