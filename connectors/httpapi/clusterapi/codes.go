@@ -5,7 +5,7 @@ const (
 	// Status problem (notice): The queried node cannot get the status of the other nodes. Query another node.
 	codeNodesUnknown = "nodes_unknown"
 	// Status problem (stopped): A group has no leader, so it processes nothing. An election is in progress, or the
-	// group has no quorum.
+	// group has no quorum. A node that is cut off from a majority reports this too, although the group may have a leader.
 	codeNoLeader = "no_leader"
 	// Status problem (stopped): All replicas of a group have halted at a message. `cluster skip` skips that message.
 	codeHalted = "halted"
