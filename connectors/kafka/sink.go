@@ -198,7 +198,9 @@ func (s *Sink) sendTransaction(ctx context.Context, producer *kgo.Client, record
 	out := s.slab.convertRecords(records)
 	marks := s.progressRecords(through)
 	if err := produceRecords(ctx, producer, append(out, marks...)); err != nil {
-		s.abortTransaction(producer)
+		if !errors.Is(ctx.Err(), context.DeadlineExceeded) { // an abort would wait for the same broker, and delay the next Open
+			s.abortTransaction(producer)
+		}
 		return fmt.Errorf("produce %d records: %w", len(records), s.cfg.classifySendError(err))
 	}
 	if len(marks) > 0 && marks[0].Offset < s.next {
