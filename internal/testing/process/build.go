@@ -19,7 +19,9 @@ var binary string
 
 // otherProgram is a program to test instead of every build of this tree, such as a
 // release that a new test should fail on. It must be built with the tag faults.
-var otherProgram = os.Getenv("ANABRANCH_PROGRAM")
+var otherProgram = os.Getenv(programEnv)
+
+const programEnv = "ANABRANCH_PROGRAM"
 
 // Main builds the program and runs the tests of a package. For TestMain.
 func Main(m *testing.M) int {
@@ -86,6 +88,9 @@ func shareFile(file, name string) error {
 
 // Program is the path of the program under test.
 func Program() string { return binary }
+
+// ProgramSetting is the environment setting with which another test binary uses this program instead of building it.
+func ProgramSetting() string { return programEnv + "=" + binary }
 
 // Build is the path of a variant of the program under test: one with build tags, or a release.
 type Build string

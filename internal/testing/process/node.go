@@ -63,6 +63,14 @@ func StartServe(t testing.TB, config string, args ...string) *Node {
 	return Build(binary).StartServe(t, config, args...)
 }
 
+// StartServeOn is StartServe on another host. launcher is the prefix of a command line that runs there.
+func StartServeOn(t testing.TB, launcher []string, config string) *Node {
+	t.Helper()
+	command := slices.Concat(launcher, []string{binary, "serve", "--config", config})
+	p := startProgram(t, command[0], listServeEnv(), command[1:]...)
+	return newNode(p, p.AwaitOutput(servingPattern))
+}
+
 // servingPattern matches the log line with a node's HTTP address.
 const servingPattern = `"msg":"serving".*"http":"([^"]+)"`
 
