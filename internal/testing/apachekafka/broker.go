@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -20,6 +22,7 @@ import (
 // broker is one member of a [Cluster]: its files, its ports and, while it runs, its process.
 type broker struct {
 	id                   int // from 1
+	address              string
 	data, config, output string
 	ports                map[Listener]int
 
@@ -27,25 +30,22 @@ type broker struct {
 	process *subprocess.Process // nil while it is stopped
 }
 
+func (b *broker) addrAt(port int) string { return net.JoinHostPort(b.address, strconv.Itoa(port)) }
+
 // stopTimeout bounds a clean shutdown. The last brokers of three need it: no broker is
 // left to take their partitions.
 const stopTimeout = 15 * time.Second
 
 // launchBroker starts the process without waiting for it to answer.
-func (c *Cluster) launchBroker(b *broker) error {
+func (c *Cluster) launchBroker(b *broker) (err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.process != nil {
 		return fmt.Errorf("broker %d is running", b.id)
 	}
-	output, err := os.OpenFile(b.output, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
-	if err != nil {
-		return err
-	}
-	cmd := javaCommand(context.Background(), c.java, c.lib, c.cfg.JVM, "-Dlog4j2.configurationFile="+c.pathOf("log4j2.properties"), "kafka.Kafka", b.config)
-	cmd.Stdout, cmd.Stderr = output, output
-	b.process, err = subprocess.Start(cmd)
-	return errors.Join(err, output.Close()) // the process has its own handle
+	b.process, err = startLogged(b.output, javaCommand(context.Background(), append(slices.Clone(c.cfg.Launcher), c.java),
+		c.lib, c.cfg.JVM, "-Dlog4j2.configurationFile="+c.pathOf("log4j2.properties"), "kafka.Kafka", b.config))
+	return err
 }
 
 // endProcess ends the broker's process and reports whether there was one.
@@ -67,8 +67,10 @@ func (b *broker) currentProcess() *subprocess.Process {
 	return b.process
 }
 
-func (b *broker) logTail(lines int) string {
-	text, err := os.ReadFile(b.output)
+func (b *broker) logTail(lines int) string { return readLastLines(b.output, lines) }
+
+func readLastLines(path string, lines int) string {
+	text, err := os.ReadFile(path)
 	if err != nil {
 		return err.Error()
 	}
@@ -98,7 +100,7 @@ func (c *Cluster) formatStorage(ctx context.Context) error {
 }
 
 func (c *Cluster) formatOne(ctx context.Context, b *broker, id string) error {
-	cmd := javaCommand(ctx, c.java, c.lib, QuickJVM, "kafka.tools.StorageTool", "format",
+	cmd := javaCommand(ctx, []string{c.java}, c.lib, QuickJVM, "kafka.tools.StorageTool", "format",
 		"-t", id, "-c", b.config, "--add-scram", fmt.Sprintf("SCRAM-SHA-512=[name=%s,password=%s]", User, Password))
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("format %s: %w\n%s", b.data, err, out)
@@ -144,7 +146,7 @@ func (b *broker) awaitMetadata(ctx context.Context, ok func(*kmsg.MetadataRespon
 	if p == nil {
 		return fmt.Errorf("broker %d is not running", b.id)
 	}
-	client, err := kgo.NewClient(kgo.SeedBrokers(loopbackAddr(b.ports[Plain])), kgo.DialTimeout(time.Second), kgo.RequestRetries(0))
+	client, err := kgo.NewClient(kgo.SeedBrokers(b.addrAt(b.ports[Plain])), kgo.DialTimeout(time.Second), kgo.RequestRetries(0))
 	if err != nil {
 		return err
 	}

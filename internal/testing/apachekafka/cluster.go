@@ -74,7 +74,8 @@ func (c *Cluster) prepareDir(ctx context.Context) (err error) {
 	}
 	for id := 1; id <= c.cfg.Brokers; id++ {
 		name := c.pathOf(fmt.Sprintf("broker-%d", id))
-		c.brokers = append(c.brokers, &broker{id: id, data: name, config: name + ".properties", output: name + ".log"})
+		c.brokers = append(c.brokers, &broker{id: id, address: c.cfg.Address,
+			data: name, config: name + ".properties", output: name + ".log"})
 	}
 	if c.cfg.Secure {
 		if err := c.writeCertificates(); err != nil {
@@ -127,7 +128,7 @@ func (c *Cluster) AddrsOf(l Listener) []string {
 	var addrs []string
 	for _, b := range c.brokers {
 		if port, ok := b.ports[l]; ok {
-			addrs = append(addrs, loopbackAddr(port))
+			addrs = append(addrs, b.addrAt(port))
 		}
 	}
 	return addrs
@@ -215,10 +216,8 @@ func (c *Cluster) removeTempDir() error {
 	return os.RemoveAll(c.dir)
 }
 
-// host is the only interface that is listened on.
-const host = "127.0.0.1"
-
-func loopbackAddr(port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
+// loopback is the default of [Config.Address].
+const loopback = "127.0.0.1"
 
 // assignPorts gives every broker a port per listener, which stays reserved while the
 // broker is down.
@@ -241,7 +240,7 @@ func (c *Cluster) assignPorts() error {
 			continue
 		}
 		b.ports[Plain] = c.cfg.Port + i
-		l, err := net.Listen("tcp", loopbackAddr(b.ports[Plain]))
+		l, err := net.Listen("tcp", net.JoinHostPort(loopback, strconv.Itoa(b.ports[Plain])))
 		if err != nil {
 			return err // it names the address
 		}

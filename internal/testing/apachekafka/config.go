@@ -26,6 +26,10 @@ type Config struct {
 	// Port of the first broker's plain listener; the others' follow it. 0
 	// takes free ones.
 	Port int
+	// Address is the IP address that the brokers listen on, 127.0.0.1 by default.
+	Address string
+	// Launcher is a prefix for the brokers' command lines, which starts them on the host with Address.
+	Launcher []string
 	// Secure opens the other listeners too.
 	Secure bool
 	// JVM are the flags of the Java machine, QuickJVM by default.
@@ -86,6 +90,7 @@ func (c *Config) Validate() error {
 
 func (c Config) withDefaults() Config {
 	c.Brokers = cmp.Or(c.Brokers, 1)
+	c.Address = cmp.Or(c.Address, loopback)
 	if c.JVM == nil {
 		c.JVM = QuickJVM
 	}
@@ -116,7 +121,7 @@ func (c *Cluster) brokerProperties(b *broker) map[string]string {
 	inSync := (n + 1) / 2
 	var listeners, advertised, protocol, voters []string
 	for l, port := range b.ports {
-		at := fmt.Sprintf("%s://%s", l, loopbackAddr(port))
+		at := fmt.Sprintf("%s://%s", l, b.addrAt(port))
 		listeners = append(listeners, at)
 		if l != controller {
 			advertised = append(advertised, at)
@@ -124,7 +129,7 @@ func (c *Cluster) brokerProperties(b *broker) map[string]string {
 		protocol = append(protocol, fmt.Sprintf("%s:%s", l, protocols[l]))
 	}
 	for _, peer := range c.brokers {
-		voters = append(voters, fmt.Sprintf("%d@%s", peer.id, loopbackAddr(peer.ports[controller])))
+		voters = append(voters, fmt.Sprintf("%d@%s", peer.id, peer.addrAt(peer.ports[controller])))
 	}
 	p := map[string]string{
 		"process.roles":                            "broker,controller",

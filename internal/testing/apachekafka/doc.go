@@ -5,6 +5,8 @@
 // replicas. Single brokers can be killed and restarted. The jars come from Maven Central
 // into a shared cache; see [FetchJars].
 //
+// [RunMirrorMaker] starts MirrorMaker 2, which has jars of its own.
+//
 // It ends only processes that it started, and on Linux they die with their parent. One
 // goroutine per broker waits for its process; [Cluster.Close] waits for them all.
 //

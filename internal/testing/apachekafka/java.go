@@ -24,7 +24,7 @@ func Command(ctx context.Context, args ...string) (*exec.Cmd, error) {
 	if err != nil {
 		return nil, err
 	}
-	return javaCommand(ctx, jvm, lib, QuickJVM, args...), nil
+	return javaCommand(ctx, []string{jvm}, lib, QuickJVM, args...), nil
 }
 
 func findJava() (string, error) {
@@ -59,15 +59,26 @@ func BuildArchive(ctx context.Context) (err error) {
 	return errors.Join(c.Close(), os.Rename(fresh, archivePath(lib)))
 }
 
-// javaCommand runs args with the jars in lib. It has its own process group, so that Ctrl-C
-// reaches only its parent, which then stops it.
-func javaCommand(ctx context.Context, java, lib string, flags []string, args ...string) *exec.Cmd {
+// javaCommand runs args with the jars in lib. java is the path of Java, after a launcher if there is one. The command
+// has its own process group, so that Ctrl-C reaches only its parent, which then stops it.
+func javaCommand(ctx context.Context, java []string, lib string, flags []string, args ...string) *exec.Cmd {
 	classes := []string{"-cp", filepath.Join(lib, "*")}
 	if _, err := os.Stat(archivePath(lib)); err == nil {
 		classes = append(classes, "-XX:SharedArchiveFile="+archivePath(lib))
 	}
-	cmd := exec.CommandContext(ctx, java, slices.Concat(flags, classes, args)...)
+	cmd := exec.CommandContext(ctx, java[0], slices.Concat(java[1:], flags, classes, args)...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	subprocess.DieWithParent(cmd)
 	return cmd
+}
+
+// startLogged starts a command whose output is appended to a file.
+func startLogged(path string, cmd *exec.Cmd) (*subprocess.Process, error) {
+	output, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	if err != nil {
+		return nil, err
+	}
+	cmd.Stdout, cmd.Stderr = output, output
+	process, err := subprocess.Start(cmd)
+	return process, errors.Join(err, output.Close()) // the process has its own handle
 }
