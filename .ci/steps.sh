@@ -103,6 +103,7 @@ install_tools() {
   step "Apache Kafka" install_kafka
   step "Kafka clients" announce .ci/clients
   step "valgrind, PostgreSQL" install_valgrind_and_postgres
+  step "network tools" install_network_tools
 }
 
 install_kafka() {
@@ -118,6 +119,12 @@ install_valgrind_and_postgres() {
   command -v valgrind >/dev/null || missing+=(valgrind)
   compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || missing+=(postgresql)
   [ ${#missing[@]} -eq 0 ] || { apt-get update -q && apt-get install -y -q --no-install-recommends "${missing[@]}"; }
+}
+
+# The test hosts are network namespaces, which ip, unshare and nsenter set up.
+install_network_tools() {
+  { command -v ip && command -v nsenter; } >/dev/null ||
+    { apt-get update -q && apt-get install -y -q --no-install-recommends iproute2 util-linux; }
 }
 
 # Debian has only MariaDB, so MySQL comes from conda-forge, into the folder where the tests look first.
