@@ -25,10 +25,14 @@ import (
 var pathLoads = []eventLoad{
 	{name: "path", topic: retail.TopicSales, path: &pathLoad{}},
 	{name: "path,customers=5000", topic: retail.TopicSales, path: &pathLoad{customers: 5000}},
+	{name: "path,resend", topic: retail.TopicSales, path: &pathLoad{resendWindow: 15 * state.Minute}},
 }
 
 // pathLoad is a backlog of one-line orders, as in the comparison with other systems. A few SKUs get most of them.
-type pathLoad struct{ customers int }
+type pathLoad struct {
+	customers    int
+	resendWindow state.Time
+}
 
 const (
 	pathSKUs, pathPlaces = 2000, 8
@@ -72,6 +76,10 @@ func beginPath(t testing.TB, load eventLoad, orders int) *pathRun {
 	m.seen, m.observe = nil, r.encodeRecord
 	m.openTopics(retail.TopicStock, retail.TopicSales)
 	r.countStock()
+	if window := load.path.resendWindow; window > 0 {
+		control := &core.Control{Kind: core.ControlResend, To: int64(window)}
+		r.applyEntry(&core.Entry{Level: r.core.Level(), Time: loadStart, Items: []core.Item{{Control: control}}})
+	}
 	r.makeOrders(load.path.customers, orders)
 	return r
 }
@@ -141,13 +149,16 @@ func (r *pathRun) prepareOrders(orders int) func() {
 
 // applyFetch makes an entry of a fetch. Like a leader, it encodes the entry for the log, but applies it as it is.
 func (r *pathRun) applyFetch(topic string, f *connectors.Fetch, at state.Time) {
-	events := make([]operators.Event, 0, len(f.Records))
+	events, bookmark := make([]operators.Event, 0, len(f.Records)), &core.Bookmark{}
 	for i := range f.Records {
-		r.decoder.Decode(topic, &f.Records[i], func(e operators.Event) { events = append(events, e) })
+		record := &f.Records[i]
+		bookmark.AddRecord(core.HashRecord(record.Key, record.Value, record.Time), record.Time)
+		r.decoder.Decode(topic, record, func(e operators.Event) { events = append(events, e) })
 	}
 	level := r.core.Level()
 	e := &core.Entry{Level: level, Time: at, Items: []core.Item{
-		{Range: &core.Range{Partition: partitionOf(topic), From: f.From, To: f.Position, Events: events, IsDelayed: true}}}}
+		{Range: &core.Range{Partition: partitionOf(topic), From: f.From, To: f.Position, Events: events, IsDelayed: true,
+			Bookmark: bookmark}}}}
 	var err error
 	r.entry, err = r.codec.Append(r.entry[:0], uint8(level), e)
 	if err != nil {

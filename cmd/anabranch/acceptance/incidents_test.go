@@ -140,13 +140,7 @@ var incidents = []incident{
 			s.awaitAlarm("input_stopped")
 		},
 		line:   `1\. not read: retail.sales, stopped: `,
-		advice: `accept the loss with kafka.on_gap: skip`,
-		mend: func(s *scene) {
-			for i := range s.nodes {
-				s.editConfig(i, "kafka: {", "kafka: {on_gap: skip, ")
-				s.restartNode(i)
-			}
-		},
+		advice: `accept the loss of its unread records with 'anabranch (cluster accept-gap)'`,
 	}, {
 		name:   "the leaders all add partitions",
 		apache: true,

@@ -126,7 +126,13 @@ func TestVerdict(t *testing.T) {
 		}, `1. group 0: 0 output records are waiting for delivery to Kafka, and delivery is not retried: topic denies access
    -> fix the cause, then restart delivery: anabranch cluster transfer 0, or restart the leading node
 2. not read: retail.sales, stopped: retention: offsets 100-250 are gone
-   -> records were deleted from Kafka before they were read: identify the records, then accept the loss with kafka.on_gap: skip, or see docs/operate/on-call.md, Gaps
+   -> records were deleted from Kafka before they were read: identify the records, then accept the loss with 'anabranch cluster accept-gap', or see docs/operate/on-call.md, Gaps
+`},
+		{"another Kafka cluster", func(s *clusterStatus) {
+			s.Nodes[0].Groups[0].Delivery = "stopped: the Kafka cluster was replaced: the brokers have the cluster id B"
+			s.Inputs = append(s.Inputs, clusterapi.InputBody{Name: "retail.sales", State: "stopped: topic_recreated: offsets from 9 are gone"})
+		}, `1. the Kafka cluster was replaced: the brokers have the cluster id B; group 0: 0 output records are waiting for delivery to Kafka; not read: retail.sales
+   -> decisions are kept; if kafka.brokers is wrong, correct it; to continue on this Kafka, run 'anabranch cluster switch-kafka --dry-run': see docs/operate/kafka-failover.md
 `},
 		{"delivery refused", func(s *clusterStatus) {
 			s.Nodes[0].Groups[0].Delivery = "refused: no right to Write topic x"
