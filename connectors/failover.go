@@ -13,6 +13,7 @@ var ErrKafkaReplaced = errors.New("the Kafka cluster was replaced")
 // ClusterIdentifier is a [Fetcher] or [Sink] that can tell Kafka clusters apart.
 type ClusterIdentifier interface {
 	// IdentifyCluster returns the id of the cluster that the brokers belong to, or "" if it has none.
+	// It may be called during any other call.
 	IdentifyCluster(ctx context.Context) (string, error)
 }
 
@@ -61,7 +62,7 @@ type SwitchReport struct {
 const (
 	ResumeMatched = "matched" // the last applied record is in the mirror
 	ResumeBehind  = "behind"  // the mirror lacks the last applied record
-	ResumeByTime  = "by_time" // no record was applied since the partition was opened, or since the upgrade
+	ResumeByTime  = "by_time" // the partition has no bookmark, but was at its end at a known time
 	ResumeUnread  = "unread"  // nothing of the partition was read
 	ResumeGiven   = "given"   // by the request
 )

@@ -37,7 +37,13 @@ type Change struct {
 	Lines string `v:"lines" since:"feature.LineRows" rare:"true"`
 	// Statement is [StatementInsert] or [StatementUpdate] if the record reports that for the rows of those lines.
 	Statement string `v:"statement" since:"feature.LineRows" rare:"true"`
+
+	// OffsetShift continues the offsets of a lost partition in its mirror; see [Change.OrderOf].
+	OffsetShift int64 `v:"offset_shift" since:"feature.KafkaFailover" rare:"true"`
 }
+
+// OrderOf returns a number that orders the changes of one Kafka partition, also across a switch to a mirror.
+func (ch *Change) OrderOf(cause *Cause) int64 { return cause.Offset + ch.OffsetShift }
 
 // Values of [Change.Lines].
 const (

@@ -38,11 +38,14 @@ func (x *Change) Visit(v state.Visitor) {
 		e.End(e.Fields(14).String(x.Item).Uint(x.Row).String(x.Position).Int(int64(x.Written)).Int(int64(x.Committed)).Uint(x.Document).Bool(x.IsInsert).
 			Bool(x.IsDeletion).Bool(x.IsTombstone).Bool(x.IsSnapshot).Bool(x.IsDated).Bool(x.IsOvertaken).Int(int64(x.Grace)).
 			Optional(e, x.Transaction != nil, x.Transaction))
-		if e.Level() >= feature.SharedPositions && (x.Binlog != nil || x.Lines != "" || x.Statement != "") {
+		if e.Level() >= feature.SharedPositions && (x.Binlog != nil || x.Lines != "" || x.Statement != "" || x.OffsetShift != 0) {
 			e.End(e.Fields(1).Optional(e, x.Binlog != nil, x.Binlog))
 		}
-		if e.Level() >= feature.LineRows && (x.Lines != "" || x.Statement != "") {
+		if e.Level() >= feature.LineRows && (x.Lines != "" || x.Statement != "" || x.OffsetShift != 0) {
 			e.End(e.Fields(2).String(x.Lines).String(x.Statement))
+		}
+		if e.Level() >= feature.KafkaFailover && (x.OffsetShift != 0) {
+			e.End(e.Fields(1).Int(x.OffsetShift))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(13).String(&x.Item).Uint(&x.Row).String(&x.Position).Int((*int64)(&x.Written)).Int((*int64)(&x.Committed)).Uint(&x.Document).Bool(&x.IsInsert).
@@ -54,13 +57,19 @@ func (x *Change) Visit(v state.Visitor) {
 		if d.Level() >= feature.LineRows && d.VisitsRare(false) {
 			d.Fields(2).String(&x.Lines).String(&x.Statement)
 		}
+		if d.Level() >= feature.KafkaFailover && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.OffsetShift)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(66+len(x.Item)+len(x.Position)).AddStruct(x.Transaction != nil, x.Transaction)
-		if b.Level() >= feature.SharedPositions && (x.Binlog != nil || x.Lines != "" || x.Statement != "") {
+		if b.Level() >= feature.SharedPositions && (x.Binlog != nil || x.Lines != "" || x.Statement != "" || x.OffsetShift != 0) {
 			b.Add(5).AddStruct(x.Binlog != nil, x.Binlog)
 		}
-		if b.Level() >= feature.LineRows && (x.Lines != "" || x.Statement != "") {
+		if b.Level() >= feature.LineRows && (x.Lines != "" || x.Statement != "" || x.OffsetShift != 0) {
 			b.Add(10 + len(x.Lines) + len(x.Statement))
+		}
+		if b.Level() >= feature.KafkaFailover && (x.OffsetShift != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.String("item", &x.Item)
@@ -77,12 +86,15 @@ func (x *Change) Visit(v state.Visitor) {
 		v.Bool("overtaken", &x.IsOvertaken)
 		v.Time("grace_us", &x.Grace)
 		state.VisitOptional(v, "transaction", &x.Transaction)
-		if v.Level() >= feature.SharedPositions && state.VisitsRare(v, x.Binlog != nil || x.Lines != "" || x.Statement != "") {
+		if v.Level() >= feature.SharedPositions && state.VisitsRare(v, x.Binlog != nil || x.Lines != "" || x.Statement != "" || x.OffsetShift != 0) {
 			state.VisitOptional(v, "binlog", &x.Binlog)
 		}
-		if v.Level() >= feature.LineRows && state.VisitsRare(v, x.Lines != "" || x.Statement != "") {
+		if v.Level() >= feature.LineRows && state.VisitsRare(v, x.Lines != "" || x.Statement != "" || x.OffsetShift != 0) {
 			v.String("lines", &x.Lines)
 			v.String("statement", &x.Statement)
+		}
+		if v.Level() >= feature.KafkaFailover && state.VisitsRare(v, x.OffsetShift != 0) {
+			v.Int("offset_shift", &x.OffsetShift)
 		}
 	}
 }

@@ -50,6 +50,7 @@ func (b *Bookmark) LastTime() state.Time { return b.Latest - b.Behind }
 
 // Resume is what a partition takes over from the partition that it replaces.
 type Resume struct {
+	TopicID  string     `v:"topic_id"` // of the replaced partition
 	Bookmark Bookmark   `v:"bookmark"`
 	ReadAt   state.Time `v:"read_at"`  // see [PartitionState]
 	IDShift  int64      `v:"id_shift"` // see [PartitionState]

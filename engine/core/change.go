@@ -52,7 +52,7 @@ func (last *lastChange) overtakes(m *Message) bool {
 	case ch.IsTombstone && last.IsDeletion, ch.Binlog != nil && ch.Binlog.Repeat > 0 && last.isAfter(ch.Binlog):
 		return true
 	case hasKeys && ch.Row == last.Row: // a topic that was created again has lower offsets, but later records
-		return m.Cause.Offset < last.Offset && ch.Written <= last.Written
+		return ch.OrderOf(&m.Cause) < last.Offset && ch.Written <= last.Written
 	case hasKeys && ch.IsDeletion: // its row was replaced under another key
 		return true
 	}
@@ -66,7 +66,7 @@ func (co *changeOrder) orderChange(id state.CellID, m *Message) *lastChange {
 	if ch.IsOvertaken || isKnown && last.overtakes(m) {
 		return nil
 	}
-	next := &lastChange{Row: ch.Row, Offset: m.Cause.Offset, Written: ch.Written, Document: ch.Document, IsDeletion: ch.IsDeletion}
+	next := &lastChange{Row: ch.Row, Offset: ch.OrderOf(&m.Cause), Written: ch.Written, Document: ch.Document, IsDeletion: ch.IsDeletion}
 	switch {
 	case !ch.IsDeletion || ch.Row == 0:
 		next.Version = changelog.NewVersion(ch, &m.Cause, m.Time)
@@ -102,7 +102,7 @@ func resentRow(ch *operators.Change) string {
 // noteResent is for a message that has turned out to be a duplicate, by its id or because its handler knows better.
 func (co *changeOrder) noteResent(id state.CellID, m *Message) {
 	if m.isRowState() && m.Change.IsDeletion && !m.Change.IsTombstone {
-		co.rememberChange(id, resentRow(m.Change), &lastChange{Offset: m.Cause.Offset, Written: m.Change.Written})
+		co.rememberChange(id, resentRow(m.Change), &lastChange{Offset: m.Change.OrderOf(&m.Cause), Written: m.Change.Written})
 	}
 }
 

@@ -29,6 +29,8 @@ func (c *Core) applyControl(k *Control) {
 		r.Code = c.kafka.bindCluster(k.Kafka)
 	case ControlSwitch:
 		r.Code = c.kafka.switchCluster(k.Kafka)
+	case ControlAtEnd:
+		r.Code = c.inputs.noteEnd(k)
 	case ControlResend:
 		r.Code = c.outbox.copies.setWindow(state.Time(k.To))
 	case ControlGap:

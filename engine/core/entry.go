@@ -159,6 +159,7 @@ const (
 	ControlResume  = "resume"  // end a pause
 	ControlBind    = "bind"    // record the Kafka cluster to which the group delivers
 	ControlSwitch  = "switch"  // deliver to another Kafka cluster
+	ControlAtEnd   = "at_end"  // a partition ended at From, at the time To
 	ControlResend  = "resend"  // set the resend window to To
 )
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"anabranch.dev/engine/core/internal/changelog"
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/state"
@@ -15,7 +16,7 @@ import (
 // Positions change in memory and are stored when the entry ends.
 //
 // Invariants: a position is a row of the partition's shard and moves with it. Next only
-// grows, and skips offsets only by an explicit gap or start. High never exceeds log time.
+// grows, except by a [Resume], and skips offsets only by an explicit gap or start. High never exceeds log time.
 type inputs struct {
 	*txn
 	placement *placement
@@ -168,7 +169,7 @@ func (in *inputs) openPartition(k *Control) (code string) {
 		if p.Closed {
 			p.Closed = false
 			if k.From > p.Next || k.Resume != nil {
-				in.noteStart(&p.positionRow, k)
+				in.noteStart(p, k)
 			}
 			p.advanceTo(max(p.Next, k.From), 0)
 			in.joinEventClock(p)
@@ -181,24 +182,42 @@ func (in *inputs) openPartition(k *Control) (code string) {
 			row.Next = max(row.Next, old.Next)
 		}
 	}
-	in.noteStart(&row, k)
-	in.addPosition(&position{positionRow: row, key: k.Partition.String(), shard: shard, dirty: true})
+	p := &position{positionRow: row, key: k.Partition.String(), shard: shard, dirty: true}
+	in.noteStart(p, k)
+	in.addPosition(p)
 	return ""
 }
 
 // noteStart records what came before the offset at which a partition is opened.
-func (in *inputs) noteStart(row *positionRow, k *Control) {
-	switch r := k.Resume; {
-	case in.level < feature.KafkaFailover:
-	case r != nil:
-		row.Bookmark, row.ReadAt, row.IDShift = new(r.Bookmark), r.ReadAt, r.IDShift
-		row.High, row.Idle = min(r.High, in.logTime), r.Idle
-	default:
-		row.Bookmark, row.ReadAt = nil, in.logTime
-		if k.Reason != "" {
-			row.Gap = fmt.Sprintf("before %d, %s", k.From, k.Reason)
-		}
+func (in *inputs) noteStart(p *position, k *Control) {
+	if in.level < feature.KafkaFailover {
+		return
 	}
+	p.Bookmark, p.ReadAt = nil, 0
+	if k.Reason != "" {
+		p.Gap = fmt.Sprintf("before %d, %s", k.From, k.Reason)
+	}
+	r := k.Resume
+	if r == nil {
+		return
+	}
+	// After a failback, the offsets that the partition had when it was closed mean nothing.
+	p.Next, p.Bookmark, p.ReadAt, p.IDShift = k.From, new(r.Bookmark), r.ReadAt, r.IDShift
+	p.High, p.Idle = min(r.High, in.logTime), r.Idle
+	if old := in.findServed(Partition{p.Partition.Topic, r.TopicID, p.Partition.Partition}); old != nil && old != p {
+		changelog.CopyRun(in.openCell(old.shard, stagePosition, old.key), in.openCell(p.shard, stagePosition, p.key))
+	}
+}
+
+// noteEnd gives a partition without a bookmark the time up to which its records count as applied.
+func (in *inputs) noteEnd(k *Control) (code string) {
+	if k.Partition == nil || in.level < feature.KafkaFailover {
+		return "control_unknown"
+	}
+	if p := in.findServed(*k.Partition); p != nil && p.Next == k.From && p.ReadAt == 0 {
+		p.ReadAt, p.dirty = state.Time(k.To), true
+	}
+	return ""
 }
 
 // acceptGap steps over offsets that Kafka no longer has.

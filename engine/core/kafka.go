@@ -1,10 +1,7 @@
 package core
 
 import (
-	"cmp"
-
 	"anabranch.dev/internal/lib/feature"
-	"anabranch.dev/state"
 )
 
 // kafkaBinding is the part that knows to which Kafka cluster the group delivers.
@@ -21,10 +18,8 @@ var tabKafka = newTable[KafkaBinding](groupStageName, "kafka")
 // KafkaBinding is what a group has recorded about its Kafka.
 type KafkaBinding struct {
 	// Cluster is the id of the Kafka cluster. It is empty until delivery has opened in this incarnation.
-	Cluster string `v:"cluster"`
-	// Since is the log time of the first binding. Every record that was applied later has moved a [Bookmark].
-	Since    state.Time `v:"since"`
-	Switches uint64     `v:"switches"` // counts them
+	Cluster  string `v:"cluster"`
+	Switches uint64 `v:"switches"` // counts them
 }
 
 // KafkaSwitch is the content of a [ControlSwitch]. A [ControlBind] has only the cluster.
@@ -39,8 +34,7 @@ func (b *kafkaBinding) readBinding() KafkaBinding {
 }
 
 func (b *kafkaBinding) storeCluster(id string, switches uint64) {
-	before := b.readBinding()
-	b.groupCell.Set(tabKafka, "", &KafkaBinding{id, cmp.Or(before.Since, b.logTime), before.Switches + switches}, 0)
+	b.groupCell.Set(tabKafka, "", &KafkaBinding{id, b.readBinding().Switches + switches}, 0)
 }
 
 // bindCluster records the first cluster. Only a switch replaces it.

@@ -2,6 +2,7 @@ package core
 
 import (
 	"fmt"
+	"slices"
 
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
@@ -13,7 +14,8 @@ import (
 // the records that it lacks. It stores nothing unless a resend window is set.
 //
 // Each block of the outbox is copied into a queue in the group shard. Acknowledgements trim that queue, and the
-// passing of time does not: while Kafka is down, the window must stay where delivery stopped.
+// passing of time does not: while Kafka is down, the window must stay where delivery stopped. A mirror lags behind the
+// delivery of a record and not behind its emission, so the window counts from the acknowledgement.
 //
 // Invariant: no copy outlives [maxCopyAge] by more than the few entries that it takes to delete the backlog.
 type outboxCopies struct {
@@ -34,6 +36,15 @@ type copiesHead struct {
 	First  uint64     `v:"first"`
 	Next   uint64     `v:"next"`
 	Oldest state.Time `v:"oldest"` // log time of the first block
+	// Marks are about [marksPerWindow] acknowledgements within the window, and the last one before it. The list is never
+	// changed in place, because the store shares it.
+	Marks []deliveryMark `v:"marks"`
+}
+
+// deliveryMark says that the records emitted before a log time were acknowledged by another time.
+type deliveryMark struct {
+	Before state.Time `v:"before"`
+	By     state.Time `v:"by"`
 }
 
 const (
@@ -44,6 +55,8 @@ const (
 	maxCopyAge = 12 * state.Hour
 	// copiesPerStep bounds the blocks that one entry, or one acknowledgement, deletes beyond its own share.
 	copiesPerStep = 16
+	// marksPerWindow bounds by how much the copies exceed the window.
+	marksPerWindow = 16
 )
 
 func loadOutboxCopies(t *txn) *outboxCopies {
@@ -83,12 +96,32 @@ func (c *outboxCopies) addBlock(records []*operators.Record) {
 
 // trimBehind follows the acknowledgement of some records, of which the last was emitted at a log time.
 func (c *outboxCopies) trimBehind(delivered state.Time, records int) {
-	c.deleteBefore(delivered-c.head.Window, records+copiesPerStep)
+	if c.isEmpty() {
+		return
+	}
+	marks, now := c.head.Marks, c.Present()
+	if n := len(marks); n > 0 && marks[n-1].By > now { // log time was set back
+		marks = nil
+	}
+	if n := len(marks); n == 0 || now-marks[n-1].By >= c.head.Window/marksPerWindow {
+		marks, c.changed = append(slices.Clip(marks), deliveryMark{delivered, now}), true
+	}
+	for len(marks) > 1 && marks[1].By <= now-c.head.Window {
+		marks, c.changed = marks[1:], true
+	}
+	c.head.Marks = marks
+	switch {
+	case c.head.Window == 0: // it was turned off
+		c.deleteBefore(delivered, records+copiesPerStep)
+	case marks[0].By <= now-c.head.Window:
+		c.deleteBefore(marks[0].Before, records+copiesPerStep)
+	}
 }
 
-// deleteBefore deletes up to limit blocks that were emitted before a log time.
+// deleteBefore deletes up to limit blocks that were emitted before a log time. It also deletes those from before log
+// time was set back, whose age is not known.
 func (c *outboxCopies) deleteBefore(horizon state.Time, limit int) {
-	for ; limit > 0 && !c.isEmpty() && c.head.Oldest < horizon; limit-- {
+	for ; limit > 0 && !c.isEmpty() && (c.head.Oldest < horizon || c.head.Oldest > c.logTime); limit-- {
 		cell := c.store.Cell(copiesCellID(c.groupShard))
 		cell.Delete(tabCopy, packing.NumberKey(c.head.First))
 		c.head.First++
@@ -103,6 +136,9 @@ func (c *outboxCopies) deleteBefore(horizon state.Time, limit int) {
 func (c *outboxCopies) nextDue() state.Time {
 	if c.isEmpty() {
 		return 0
+	}
+	if c.head.Oldest > c.logTime {
+		return c.logTime
 	}
 	return c.head.Oldest + maxCopyAge + 1
 }

@@ -47,15 +47,15 @@ func (r *rig) expectCopies(when string, want ...string) {
 
 func TestCopiesFollowDeliveryAndNotTheClock(t *testing.T) {
 	r := newRigWithWindow(t, 15*state.Minute)
-	for _, key := range []string{"a", "b", "c"} {
+	for _, key := range []string{"a", "b", "c", "d"} {
 		r.now += 10 * state.Minute
 		r.deliverRecord(key)
 	}
-	r.expectCopies("after delivery", "b", "c")
+	r.expectCopies("after delivery", "b", "c", "d")
 
 	r.now += 5 * state.Hour
 	r.tell(told{Key: "pending", N: 1})
-	r.expectCopies("while Kafka is down", "b", "c", "pending")
+	r.expectCopies("while Kafka is down", "b", "c", "d", "pending")
 
 	due := r.cores[0].NextTimer()
 	if r.now += 8 * state.Hour; due == 0 || due > r.now {
@@ -63,6 +63,23 @@ func TestCopiesFollowDeliveryAndNotTheClock(t *testing.T) {
 	}
 	r.apply(0)
 	r.expectCopies("after 12 hours", "pending")
+}
+
+func TestWindowOfABacklogBeginsAtItsDelivery(t *testing.T) {
+	r := newRigWithWindow(t, 15*state.Minute)
+	var backlog []*operators.Record
+	for _, key := range []string{"a", "b", "c"} {
+		backlog = append(backlog, r.tell(told{Key: key, N: 1}).Records[0])
+		r.now += state.Hour
+	}
+	for _, record := range backlog {
+		r.apply(0, core.Item{Ack: &core.Ack{Shard: record.Shard, Through: record.Outbox}})
+	}
+	r.expectCopies("after the backlog", "a", "b", "c")
+
+	r.now -= state.Day
+	r.apply(0, core.Item{Control: &core.Control{Kind: core.ControlRewind, To: int64(r.now)}})
+	r.expectCopies("after log time was set back")
 }
 
 func TestNoCopiesWithoutAWindow(t *testing.T) {

@@ -54,11 +54,11 @@ type PartitionState struct {
 
 	// Bookmark describes the applied records, also those of the partitions that this one replaces.
 	Bookmark Bookmark
-	// ReadAt is the log time at which the last of those records was applied, or else at which the partition was opened.
-	// It is 0 if neither has happened since feature.KafkaFailover.
+	// ReadAt is the log time at which the last of those records was applied. Without a bookmark, it is a time at which
+	// the partition was applied to its end, or 0 if none is known.
 	ReadAt state.Time
-	// IDShift is added to an offset before an event's id is made of it. Ids so continue across a switch to a mirror,
-	// where they could otherwise repeat the ids of other records.
+	// IDShift is added to an offset before an event's id is made of it, or a table's changes are ordered by it. A
+	// mirror's offsets so continue those of the lost partition, instead of repeating them for other records.
 	IDShift int64
 }
 

@@ -26,13 +26,15 @@ func (x *Bookmark) Visit(v state.Visitor) {
 
 func (x *Resume) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).Struct(e, &x.Bookmark).Int(int64(x.ReadAt)).Int(x.IDShift).Int(int64(x.High)).Bool(x.Idle))
+		e.End(e.Fields(6).String(x.TopicID).Struct(e, &x.Bookmark).Int(int64(x.ReadAt)).Int(x.IDShift).Int(int64(x.High)).Bool(x.Idle))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.TopicID)
 		state.VisitStruct(v, "bookmark", &x.Bookmark)
 		d.Fields(4).Int((*int64)(&x.ReadAt)).Int(&x.IDShift).Int((*int64)(&x.High)).Bool(&x.Idle)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(33).AddStruct(true, &x.Bookmark)
+		b.Add(38+len(x.TopicID)).AddStruct(true, &x.Bookmark)
 	} else {
+		v.String("topic_id", &x.TopicID)
 		state.VisitStruct(v, "bookmark", &x.Bookmark)
 		v.Time("read_at", &x.ReadAt)
 		v.Int("id_shift", &x.IDShift)
@@ -632,14 +634,13 @@ func (x *positionRow) Visit(v state.Visitor) {
 
 func (x *KafkaBinding) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).String(x.Cluster).Int(int64(x.Since)).Uint(x.Switches))
+		e.End(e.Fields(2).String(x.Cluster).Uint(x.Switches))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(3).String(&x.Cluster).Int((*int64)(&x.Since)).Uint(&x.Switches)
+		d.Fields(2).String(&x.Cluster).Uint(&x.Switches)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(23 + len(x.Cluster))
+		b.Add(14 + len(x.Cluster))
 	} else {
 		v.String("cluster", &x.Cluster)
-		v.Time("since", &x.Since)
 		v.Uint("switches", &x.Switches)
 	}
 }
@@ -804,16 +805,32 @@ func (x *RowName) Visit(v state.Visitor) {
 
 func (x *copiesHead) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Int(int64(x.Window)).Uint(x.First).Uint(x.Next).Int(int64(x.Oldest)))
+		e.End(e.Fields(5).Int(int64(x.Window)).Uint(x.First).Uint(x.Next).Int(int64(x.Oldest)).
+			Structs(e, len(x.Marks), func(i int) state.Visitable { return &x.Marks[i] }))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).Int((*int64)(&x.Window)).Uint(&x.First).Uint(&x.Next).Int((*int64)(&x.Oldest))
+		state.VisitStructs(v, "marks", &x.Marks)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(36)
+		b.Add(41).AddStructs(len(x.Marks), func(i int) state.Visitable { return &x.Marks[i] })
 	} else {
 		v.Time("window", &x.Window)
 		v.Uint("first", &x.First)
 		v.Uint("next", &x.Next)
 		v.Time("oldest", &x.Oldest)
+		state.VisitStructs(v, "marks", &x.Marks)
+	}
+}
+
+func (x *deliveryMark) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Before)).Int(int64(x.By)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Before)).Int((*int64)(&x.By))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Time("before", &x.Before)
+		v.Time("by", &x.By)
 	}
 }
 

@@ -16,6 +16,7 @@ type inputs struct {
 	cfg      *Config
 	replica  *replica
 	machines *leader.Leadership
+	kafka    *kafkaBinder
 
 	list      []Input
 	opening   map[core.Partition]bool // an opening control is proposed
@@ -51,9 +52,11 @@ func (s *inputs) setList(list []Input) {
 func (s *inputs) startSources() {
 	next, stored := map[core.Partition]int64{}, map[core.Partition]core.PartitionState{}
 	allOpen := peekCore(s.replica, func(c *core.Core) bool {
-		for _, p := range c.Partitions() {
+		partitions := c.Partitions()
+		for _, p := range partitions {
 			stored[p.Partition] = p
 		}
+		s.kafka.notePartitions(partitions)
 		return s.openPartitions(c, next)
 	})
 	s.machines.Proposer.SetInputsComplete(allOpen && len(next) == len(s.list))

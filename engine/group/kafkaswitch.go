@@ -35,6 +35,9 @@ func (g *Group) AwaitsSwitch(ctx context.Context) (awaits bool, err error) {
 		leads, err := g.awaitCall(ctx, func(l *leadership) {
 			d := l.machines.Delivery
 			now, reason, isLost = d.State(), d.StateReason(), d.AwaitsSwitch()
+			if l.switched { // the leadership is ending, and the next one will open the sink
+				now, isLost = leader.Closed, false
+			}
 		})
 		switch {
 		case !leads:
@@ -50,8 +53,8 @@ func (g *Group) AwaitsSwitch(ctx context.Context) (awaits bool, err error) {
 	}
 }
 
-// SwitchOutput resends what the mirror lacks, and then resumes delivery there. [Group.AwaitsSwitch] must have been
-// true. resend has the aliases of topics whose delivered records are resent, besides those that the plan names. A dry
+// SwitchOutput resends what the mirror lacks, and then resumes delivery there. It does nothing unless
+// [Group.AwaitsSwitch]. resend has the aliases of topics whose delivered records are resent, besides those that the plan names. A dry
 // run only reads.
 func (g *Group) SwitchOutput(ctx context.Context, resend []string, dryRun bool) (found OutputComparison, err error) {
 	rs := &resender{cfg: g.cfg, resend: resend}
@@ -61,6 +64,10 @@ func (g *Group) SwitchOutput(ctx context.Context, resend []string, dryRun bool) 
 		start, binding, rs.last, rs.owned = leader.ReadStart(c), c.KafkaBinding(), c.LastPosition(), c.Shards()
 		return nil
 	}); err != nil {
+		return found, err
+	}
+	// If another switch was recorded before that read, delivery may be sending the pending records.
+	if awaits, err := g.AwaitsSwitch(ctx); err != nil || !awaits {
 		return found, err
 	}
 	rs.pending = start.Pending

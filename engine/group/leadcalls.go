@@ -151,8 +151,8 @@ func (lp *leadLoop) RepairProgress(ctx context.Context) (repaired bool, err erro
 		switch {
 		case !leads:
 			return false, cmp.Or(err, connectors.ErrUnavailable)
-		case isReplaced:
-			return false, connectors.ErrKafkaReplaced
+		case isReplaced: // a repair would hide the gaps of a mirror's output topics
+			return false, fmt.Errorf("%s; run 'anabranch cluster switch-kafka --dry-run' instead", stopped)
 		case stopped != "":
 			return false, fmt.Errorf("delivery is still stopped: %s", stopped)
 		case !pending:

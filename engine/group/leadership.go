@@ -74,7 +74,7 @@ func newLeaderConfig(cfg *Config, c *core.Core, sink connectors.Sink) leader.Con
 
 func (l *leadership) startMachines(cfg leader.Config, start leader.Start) {
 	l.machines = leader.New(cfg, start)
-	l.inputs = inputs{cfg: l.cfg, replica: l.replica, machines: l.machines, opening: map[core.Partition]bool{}}
+	l.inputs = inputs{cfg: l.cfg, replica: l.replica, machines: l.machines, kafka: &l.kafka, opening: map[core.Partition]bool{}}
 	l.latency = latencyTracker{}
 }
 
@@ -232,7 +232,7 @@ func (l *leadership) startWork(now state.Time) error {
 	if actions := l.machines.Intake.TakeActions(now); len(actions) > 0 {
 		l.cfg.Fetch(l.inbox.id, actions)
 	}
-	l.kafka.queueControls(l.machines.Proposer)
+	l.kafka.queueControls(l.machines, now)
 	if l.entryWanted.Swap(false) {
 		l.machines.Proposer.RequestEntry()
 	}

@@ -110,7 +110,7 @@ func (lp *leadLoop) beginLeadership(term uint64, clock clock) (*leadership, erro
 			start.Resume = lp.lastClock.now()
 		}
 		l.startMachines(newLeaderConfig(lp.cfg, c, sink), start)
-		l.kafka, l.sink.cluster = newKafkaBinder(lp.cfg, c), c.KafkaBinding().Cluster
+		l.kafka = newKafkaBinder(lp.cfg, c, l.sink)
 		lp.current.Store(l)
 	})
 	if err != nil { // a fault, or another leader's snapshot is being installed

@@ -100,9 +100,6 @@ func (r *reader) FindDecision(ctx context.Context, id string) (stage, key string
 func (r *reader) ReadPartitions(ctx context.Context) (partitions []core.PartitionState, moved []core.Placement, err error) {
 	_, err = r.queryCore(ctx, connectors.Linearizable, func(c *core.Core) error {
 		partitions = c.Partitions()
-		for i := range partitions { // a partition that has been idle since the upgrade has no time of its own
-			partitions[i].ReadAt = cmp.Or(partitions[i].ReadAt, c.KafkaBinding().Since, c.LogTime())
-		}
 		moved = slices.DeleteFunc(c.Placements(), func(p core.Placement) bool { return p.Version == 0 })
 		return nil
 	})

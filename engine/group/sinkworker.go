@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"anabranch.dev/connectors"
@@ -21,9 +22,7 @@ type sinkWorker struct {
 	ops  chan leader.Op
 	done chan struct{} // closed when the goroutine has ended
 
-	// Owned by the goroutine.
-	cluster string // the id of the Kafka cluster that is delivered to, or "" before the first opening
-	reached string // the id that the brokers gave last
+	cluster atomic.Pointer[string] // the id of the Kafka cluster that the log records, if any; see [kafkaBinder]
 
 	// Owned by the leadership's steps.
 	cancel context.CancelFunc
@@ -100,17 +99,15 @@ func (s *sinkWorker) runOps(ctx context.Context, results *inbox) {
 
 func (s *sinkWorker) runOp(ctx context.Context, op leader.Op, batch *outBatch) sinkResult {
 	r := sinkResult{op: op.Kind, err: batch.encodeRecords(s.cfg.Encoder, op.Records)}
-	if r.err == nil && (op.Kind == leader.OpOpen || op.Kind == leader.OpRepair) {
-		r.err = s.checkCluster(ctx)
+	if r.err == nil && op.Kind == leader.OpRepair {
+		_, r.err = s.checkCluster(ctx)
 	}
 	if r.err != nil {
 		return r
 	}
 	switch op.Kind {
 	case leader.OpOpen:
-		if r.progress, r.err = s.sink.Open(ctx, op.From); r.err == nil {
-			s.cluster, r.cluster = s.reached, s.reached
-		}
+		s.openSink(ctx, op.From, &r)
 	case leader.OpSend:
 		r.offset, r.err = s.sink.Send(ctx, op.Slot, batch.records, op.Through)
 	case leader.OpCheck:

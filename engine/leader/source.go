@@ -110,6 +110,11 @@ func (s *Source) StableOffset() int64 { return s.stable }
 // AtEnd reports whether the partition is applied up to its last known end.
 func (s *Source) AtEnd() bool { return s.stable >= 0 && s.read >= s.stable && len(s.pieces) == 0 }
 
+// IsAtEndNow is [Source.AtEnd], if the broker has just responded. Trailing holes must be applied too.
+func (s *Source) IsAtEndNow(now state.Time) bool {
+	return s.AtEnd() && s.next >= s.stable && s.lastAnswer == now
+}
+
 // isIdle reports whether fetches have found the partition at its end for a while; a silent
 // broker does not count. With [GapSkip] a partition whose topic is gone is idle too, so
 // that it does not hold event time back.

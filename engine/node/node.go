@@ -175,7 +175,7 @@ func newNode(settings Config, dir *datadir.Directory) *Node {
 	n.kafka = ingest.NewKafkaHealth(cfg, n.changes)
 	n.topics = ingest.NewTopics(cfg, n.changes, n.replicas, n.router)
 	n.summaries = ingest.NewSummaries(cfg, n.replicas, n.router, n.suppliers, n.topics)
-	n.open = ingest.NewOpenPartitions(cfg, n.replicas, n.router)
+	n.open = ingest.NewOpenPartitions(cfg, n.placements, n.replicas, n.router)
 	n.poller = ingest.NewPoller(cfg, n.placements, n.replicas, n.kafka, n.topics)
 	n.sideFetcher = ingest.NewSideFetcher(cfg, n.replicas, n.kafka, n.topics, n.open)
 	n.inputs = ingest.NewInputs(cfg, n.changes, n.placements, n.replicas, n.peers, n.open, n.kafka, n.topics,

@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/kafka/embedded"
+	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/countertest"
 	"anabranch.dev/operators"
 	"anabranch.dev/topology"
@@ -110,7 +111,7 @@ func (r *running) switchKafka(q connectors.SwitchRequest) (report connectors.Swi
 	q.ID = rand.Text()
 	eventually(r.t, "the end of the switch", func() bool {
 		report, err = r.SwitchKafka(patient(r.t), q)
-		if err != nil && (leaderless(err) || strings.Contains(err.Error(), "is not known")) {
+		if err != nil && leaderless(err) {
 			q.ID = rand.Text()
 			return false
 		}
@@ -228,6 +229,9 @@ func TestSwitchWithoutAWindowReportsWhatItCannotCheck(t *testing.T) {
 	if s := n.awaitAlarm("delivery_stopped", false); !strings.Contains(fmt.Sprint(s.Alarms), "cluster switch-kafka") {
 		t.Errorf("alarms = %v; want the command named", s.Alarms)
 	}
+	if _, err := n.RepairProgress(patient(t)); err == nil || !strings.Contains(err.Error(), "switch-kafka") {
+		t.Errorf("RepairProgress on a mirror = %v; want a refusal that names the switch", err)
+	}
 	if _, err := n.AcceptGaps(patient(t), nil, false); err == nil || !strings.Contains(err.Error(), "switch-kafka") {
 		t.Errorf("AcceptGaps on a mirror = %v; want a refusal that names the switch", err)
 	}
@@ -248,6 +252,27 @@ func TestSwitchWithoutAWindowReportsWhatItCannotCheck(t *testing.T) {
 		t.Errorf("totals = %+v; want them unchecked after the mirror's last record", totals)
 	}
 	n.awaitAlarm("", true)
+}
+
+// No record has moved a bookmark, as after an upgrade.
+func TestSwitchOfPartitionsWithoutABookmark(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, 1, func(_ int, cfg *Config) { cfg.Join, cfg.Starts = nil, map[string]string{"numbers": "0:3,1:3,2:3"} })
+	old := r.broker.Addr()
+	produce(t, old, lines(0, 9)...)
+	r.startAll()
+	eventually(t, "all partitions known to be at their end", func() bool {
+		open := r.nodes[0].replicas.Group(0).Partitions()
+		return len(open) == partitions && !slices.ContainsFunc(open, func(p core.PartitionState) bool { return p.ReadAt == 0 })
+	})
+	r.stopAll()
+	produce(t, old, lines(9, 15)...)
+	r.restartOn(startMirror(t, old, 1, func(string, int32) int { return math.MaxInt }))
+	report, err := r.nodes[0].switchKafka(connectors.SwitchRequest{})
+	if err != nil || report.Inputs[0].Method != connectors.ResumeByTime {
+		t.Fatalf("switch = %+v, %v; want the offsets found by time", report, err)
+	}
+	r.expect("a", 6)
 }
 
 func TestAcceptingAGapIsAOneTimeAct(t *testing.T) {

@@ -175,7 +175,8 @@ func (db *database) storeEvent(number string, b *Batch, h *operators.Held) {
 func (db *database) overtakeEarlier(row string, h *operators.Held) {
 	if ref, isWaiting := db.waiting.Get(db.c, waitingRow(h)); isWaiting && ref.Row[:numberBytes] == row[:numberBytes] {
 		earlier, _ := db.events.Get(db.c, ref.Row)
-		if h.Change.IsTombstone && earlier.Change.IsDeletion || h.Cause.Offset < earlier.Cause.Offset {
+		isBefore := h.Change.OrderOf(&h.Cause) < earlier.Change.OrderOf(&earlier.Cause)
+		if h.Change.IsTombstone && earlier.Change.IsDeletion || isBefore {
 			h.Change.IsOvertaken = true
 			return
 		}

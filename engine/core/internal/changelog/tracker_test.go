@@ -31,6 +31,22 @@ func TestEventsOfRecordShareRepeatThatRedriveFinds(t *testing.T) {
 	}
 }
 
+func TestMirrorContinuesTheRun(t *testing.T) {
+	cell := openPartition()
+	for n, want := range []uint64{0, 0, 1, 1} {
+		if n == 2 {
+			mirror := openPartition()
+			changelog.CopyRun(cell, mirror)
+			cell = mirror
+		}
+		before, after := uint64(3+n%2), uint64(4-n%2)
+		b := &operators.Binlog{Position: "1", Record: after, Before: before, After: after}
+		if got := changelog.Track(cell, &operators.Change{Binlog: b}, &operators.Cause{}, 0).Binlog.Repeat; got != want {
+			t.Errorf("record %d is repeat %d; want %d", n, got, want)
+		}
+	}
+}
+
 func TestMarksOfEarlierRunsAreDeleted(t *testing.T) {
 	cell := openPartition()
 	for n := range uint64(150) { // 100 rows at one position, then single rows

@@ -44,7 +44,7 @@ func NewVersion(ch *operators.Change, cause *operators.Cause, at state.Time) Ver
 		v.Dated = at
 	}
 	if b := ch.Binlog; b != nil {
-		v.Shared = &Shared{Position: b.Position, Partition: cause.Partition, Offset: cause.Offset, Sent: b.Sent, Number: b.Number}
+		v.Shared = &Shared{Position: b.Position, Partition: cause.Partition, Offset: ch.OrderOf(cause), Sent: b.Sent, Number: b.Number}
 	}
 	return v
 }

@@ -66,10 +66,6 @@ func (rp *Repairer) serveRepairProgress(ctx context.Context, q *repairRequest) (
 	a := &repairAnswer{}
 	return a, rp.replicas.WithLeader(int(q.Group), func(g *group.Group) (err error) {
 		a.Repaired, err = g.RepairProgress(ctx)
-		if errors.Is(err, connectors.ErrKafkaReplaced) { // a repair alone would trust the mirror's output topics
-			_, err = g.SwitchOutput(ctx, nil, false)
-			a.Repaired = err == nil
-		}
 		return err
 	})
 }

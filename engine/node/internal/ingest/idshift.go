@@ -22,7 +22,13 @@ func shiftDecoder(d connectors.Decoder, shift int64) connectors.Decoder {
 // Decode implements [connectors.Decoder].
 func (d shiftedDecoder) Decode(topic string, r *connectors.RawRecord, emit func(operators.Event)) operators.Mark {
 	r.Offset += d.shift
-	mark := d.Decoder.Decode(topic, r, emit)
+	mark := d.Decoder.Decode(topic, r, func(e operators.Event) {
+		if e.Change != nil {
+			e.Change = new(*e.Change)
+			e.Change.OffsetShift = d.shift
+		}
+		emit(e)
+	})
 	r.Offset -= d.shift
 	return mark
 }

@@ -20,7 +20,7 @@ func newIdleInputs(t *testing.T, cfg *config.Config) *Inputs {
 	router := rpc.NewRouter(cfg, dir, changes, roster.NewGate(), placements, replicas, peers, transport)
 	suppliers := rpc.NewSuppliers(cfg, dir, changes, replicas, peers, transport, router)
 	kafka, topics := NewKafkaHealth(cfg, changes), NewTopics(cfg, changes, replicas, router)
-	open := NewOpenPartitions(cfg, replicas, router)
+	open := NewOpenPartitions(cfg, placements, replicas, router)
 	return NewInputs(cfg, changes, placements, replicas, peers, open, kafka, topics, NewSummaries(cfg, replicas, router, suppliers, topics),
 		NewPoller(cfg, placements, replicas, kafka, topics), NewSideFetcher(cfg, replicas, kafka, topics, open))
 }

@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -129,23 +130,38 @@ func (s *partitionScan) addFetch(f *connectors.Fetch) bool {
 	return s.next < s.end
 }
 
-// tailOffsets is how much of a partition's end is searched for its last timestamp. Some offsets are transaction markers.
-const tailOffsets = 100
+// firstTailOffsets is how much of a partition's end is read first for its latest timestamp. More is read if those
+// offsets hold only transaction markers and aborted records.
+const firstTailOffsets = 1000
 
-// readLastTimes returns the timestamp of each partition's last record. It leaves out the partitions without one.
+// readLastTimes returns the latest timestamp at the end of each partition that has a record. It ignores timestamps in
+// the future.
 func (m *mirrorReader) readLastTimes(ctx context.Context, topics map[string]*mirrorTopic) (map[connectors.PartitionID]state.Time, error) {
-	times, scans := map[connectors.PartitionID]state.Time{}, map[connectors.PartitionID]*partitionScan{}
-	for _, t := range topics {
-		for n := range t.Partitions {
-			id := t.partitionID(n)
-			scans[id] = &partitionScan{next: max(t.Starts[n], t.ends[n]-tailOffsets), end: t.ends[n],
-				visit: func(r *connectors.RawRecord) bool {
-					times[id] = r.Time
-					return true
-				}}
+	times, now := map[connectors.PartitionID]state.Time{}, state.TimeOf(m.cfg.WallClock())
+	for done, length := int64(0), int64(firstTailOffsets); ; done, length = length, 8*length {
+		scans := map[connectors.PartitionID]*partitionScan{}
+		for _, t := range topics {
+			for n := range t.Partitions {
+				id, end := t.partitionID(n), t.ends[n]-done
+				if _, isKnown := times[id]; isKnown || end <= t.Starts[n] {
+					continue
+				}
+				scans[id] = &partitionScan{next: max(t.Starts[n], t.ends[n]-length), end: end,
+					visit: func(r *connectors.RawRecord) bool {
+						if r.Time <= now {
+							times[id] = max(times[id], r.Time)
+						}
+						return true
+					}}
+			}
+		}
+		if len(scans) == 0 {
+			return times, nil
+		}
+		if err := m.runScans(ctx, scans); err != nil {
+			return nil, err
 		}
 	}
-	return times, m.runScans(ctx, scans)
 }
 
 // hasOldRecords reports whether the successor of a replaced partition begins with a record that may have been applied.
@@ -155,7 +171,7 @@ func hasOldRecords(ctx context.Context, f connectors.Fetcher, topic string, old 
 	}
 	latest, n := old.Resume.Bookmark.Latest, int32(old.Partition.Partition)
 	if old.Resume.Bookmark.Records == 0 {
-		latest = old.Resume.ReadAt
+		latest = cmp.Or(old.Resume.ReadAt, old.Resume.High)
 	}
 	ctx, cancel := context.WithTimeout(ctx, describeTimeout)
 	defer cancel()

@@ -13,19 +13,23 @@ import (
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/rpc"
 	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/wait"
 )
 
 // OpenPartitions asks the leaders of all groups which partitions they have open. Local replicas may lag or be
 // missing. It has no state.
 type OpenPartitions struct {
-	cfg      *config.Config
-	replicas *replica.Set
-	router   *rpc.Router
+	cfg        *config.Config
+	placements *replica.Placements
+	replicas   *replica.Set
+	router     *rpc.Router
 }
 
 // NewOpenPartitions returns the part of a node that asks for open partitions, and answers.
-func NewOpenPartitions(cfg *config.Config, replicas *replica.Set, router *rpc.Router) *OpenPartitions {
-	return &OpenPartitions{cfg: cfg, replicas: replicas, router: router}
+func NewOpenPartitions(
+	cfg *config.Config, placements *replica.Placements, replicas *replica.Set, router *rpc.Router,
+) *OpenPartitions {
+	return &OpenPartitions{cfg: cfg, placements: placements, replicas: replicas, router: router}
 }
 
 // openSet is what all groups have open.
@@ -97,6 +101,29 @@ func (op *OpenPartitions) fetchAll(ctx context.Context) (*openSet, error) {
 	return open, nil
 }
 
+// awaitAll is fetchAll for a command, which waits out an election.
+func (op *OpenPartitions) awaitAll(ctx context.Context) (*openSet, error) {
+	for began := time.Now(); ; {
+		open, err := op.fetchAll(ctx)
+		if err == nil || time.Since(began) > rpc.LeaderTimeout || !wait.Sleep(ctx, kafkaRetryEvery) {
+			return open, err
+		}
+	}
+}
+
+// fetchIDShift asks only the group that reads a partition.
+func (op *OpenPartitions) fetchIDShift(ctx context.Context, p core.Partition) (int64, error) {
+	id := op.placements.GroupOf(core.PartitionShard(p, op.cfg.Plan, op.placements.Sharding()))
+	a, err := rpc.RouteToGroup(ctx, op.router, id, callOpened, rpc.Idempotent, &rpc.GroupRequest{Group: uint64(id)}, op.serveOpened)
+	if err != nil {
+		return 0, err
+	}
+	if open := (&openSet{partitions: a.Partitions}).findPartition(p); open != nil {
+		return open.Resume.IDShift, nil
+	}
+	return 0, nil
+}
+
 func (op *OpenPartitions) serveOpened(ctx context.Context, q *rpc.GroupRequest) (*openedAnswer, error) {
 	a := &openedAnswer{}
 	return a, op.replicas.WithLeader(int(q.Group), func(g *group.Group) error {
@@ -109,7 +136,8 @@ func (op *OpenPartitions) serveOpened(ctx context.Context, q *rpc.GroupRequest) 
 				a.Topics = append(a.Topics, t)
 			}
 			a.Partitions = append(a.Partitions, openPartition{p.Partition, p.Next,
-				core.Resume{Bookmark: p.Bookmark, ReadAt: p.ReadAt, IDShift: p.IDShift, High: p.High, Idle: p.Idle}})
+				core.Resume{TopicID: p.Partition.TopicID, Bookmark: p.Bookmark,
+					ReadAt: p.ReadAt, IDShift: p.IDShift, High: p.High, Idle: p.Idle}})
 		}
 		for _, m := range moved {
 			a.Moved = append(a.Moved, replica.ShardPlace{Shard: uint64(m.Shard), Group: uint64(m.Group), Version: m.Version})

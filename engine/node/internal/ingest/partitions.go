@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"anabranch.dev/connectors"
@@ -42,29 +43,46 @@ func (in *Inputs) choosePartitions(ctx context.Context, id int, g *group.Group) 
 
 func (in *Inputs) fetchClusterView(ctx context.Context) (view *clusterView, err error) {
 	view = &clusterView{mirrored: map[core.Partition]bool{}}
-	if view.openSet, err = in.open.fetchAll(ctx); err != nil || in.cfg.OnGap != config.GapSkip {
-		return view, err
+	if view.openSet, err = in.open.fetchAll(ctx); err != nil {
+		return nil, err
 	}
 	for _, t := range in.topics.table.Load().list {
 		in.mu.Lock()
 		info, exists := in.findInfo(t)
 		in.mu.Unlock()
-		if !exists {
+		if !exists || !slices.ContainsFunc(view.topics[t.alias], func(id string) bool { return id != info.TopicID }) {
 			continue
 		}
-		for _, old := range view.listReplaced(t.alias, info.TopicID, info.Partitions) {
-			if old.Partition.Partition >= int64(info.Partitions) {
-				continue
-			}
-			if err := in.sideFetcher.withFetcher(func(f connectors.Fetcher) (err error) {
-				view.mirrored[old.Partition], err = hasOldRecords(ctx, f, t.Name, &old)
-				return err
-			}); err != nil {
-				return nil, err
-			}
+		err := in.sideFetcher.withFetcher(func(f connectors.Fetcher) error {
+			return view.examineReplacement(ctx, f, t.alias, &info, in.cfg.OnGap)
+		})
+		if err != nil {
+			return nil, err
 		}
 	}
 	return view, nil
+}
+
+// examineReplacement looks at a topic that is open under another id than that of info. With an outdated info, the new
+// partitions would seem to be the replaced ones.
+func (v *clusterView) examineReplacement(ctx context.Context, f connectors.Fetcher, alias string, info *connectors.TopicInfo, onGap string) error {
+	ctx, cancel := context.WithTimeout(ctx, describeTimeout)
+	defer cancel()
+	current, err := f.Describe(ctx, []string{info.Name})
+	if err != nil {
+		return err
+	}
+	if len(current) == 0 || current[0].TopicID != info.TopicID {
+		return fmt.Errorf("topic %s has changed since it was looked up", info.Name)
+	}
+	for _, old := range v.listReplaced(alias, info.TopicID, info.Partitions) {
+		if onGap == config.GapSkip && old.Partition.Partition < int64(info.Partitions) {
+			if v.mirrored[old.Partition], err = hasOldRecords(ctx, f, info.Name, &old); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // listPartitions returns the partitions of a group's shards. Without a view, the list has only those that are open,

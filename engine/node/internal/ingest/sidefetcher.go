@@ -107,14 +107,8 @@ func (sf *SideFetcher) findDecoder(ctx context.Context, t *inputTopic, p core.Pa
 	if t.Mapping == "" {
 		return t.decoder, nil
 	}
-	open, err := sf.open.fetchAll(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if stored := open.findPartition(p); stored != nil {
-		return shiftDecoder(t.decoder, stored.Resume.IDShift), nil
-	}
-	return t.decoder, nil
+	shift, err := sf.open.fetchIDShift(ctx, p)
+	return shiftDecoder(t.decoder, shift), err
 }
 
 // commitOffsets publishes the positions of the groups that are led here until ctx ends. They

@@ -14,6 +14,7 @@ import (
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/node/internal/rpc"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/lib/wait"
 )
 
@@ -119,14 +120,12 @@ func (sw *Switcher) runSwitch(ctx context.Context, q *connectors.SwitchRequest) 
 		return report, err
 	}
 	defer m.close()
-	inputs, err := sw.inputs.planSwitch(ctx, m, q.Starts)
-	if err != nil {
-		return report, err
+	if sw.inputs.replicas.HighestLevel() < feature.KafkaFailover {
+		return report, errNeedsFailoverLevel
 	}
 	if report.Cluster, report.Warnings, err = sw.compareClusters(ctx); err != nil {
 		return report, err
 	}
-	report.Inputs, report.Warnings = inputs.inputs, append(report.Warnings, inputs.warnings...)
 	outputs, err := sw.outputs.planSwitch(ctx, m, q.Resend)
 	if err != nil {
 		return report, err
@@ -140,6 +139,11 @@ func (sw *Switcher) runSwitch(ctx context.Context, q *connectors.SwitchRequest) 
 	case isWritten:
 		report.Warnings = append(report.Warnings, errMirrorRuns.Error())
 	}
+	inputs, err := sw.inputs.planSwitch(ctx, m, q.Starts) // only a stopped mirror has its final ends
+	if err != nil {
+		return report, err
+	}
+	report.Inputs, report.Warnings = inputs.inputs, append(report.Warnings, inputs.warnings...)
 	if len(inputs.inputs) > 0 && len(outputs.groups) == 0 {
 		report.Warnings = append(report.Warnings, "all groups already deliver to this Kafka, so no output was compared or resent")
 	}
@@ -147,12 +151,26 @@ func (sw *Switcher) runSwitch(ctx context.Context, q *connectors.SwitchRequest) 
 		return report, err
 	}
 	if !q.DryRun {
+		sw.logInputs(report.Inputs)
 		if err := sw.inputs.applyControls(ctx, inputs.controls); err != nil {
 			return report, err
 		}
 	}
 	report.Done = true
 	return report, nil
+}
+
+// logInputs keeps what producers need to know, because the caller may be gone, and a repeated command has no report.
+func (sw *Switcher) logInputs(inputs []connectors.ResumedInput) {
+	var lines []string
+	for _, in := range inputs {
+		if in.CompleteThrough > 0 {
+			lines = append(lines, fmt.Sprintf("%s/%d %s", in.Topic, in.Partition, in.CompleteThrough))
+		}
+	}
+	if len(lines) > 0 {
+		sw.cfg.Log.Warn("switching the inputs to a mirror; producers must resend later records", "complete_through", lines)
+	}
 }
 
 var errMirrorRuns = errors.New("records are still being written to the output topics: stop the mirror first, " +

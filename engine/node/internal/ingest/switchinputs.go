@@ -19,6 +19,7 @@ import (
 	"anabranch.dev/engine/node/internal/rpc"
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/lib/wait"
+	"anabranch.dev/state"
 )
 
 // InputMover resumes, on command, the inputs whose records are gone or are in another topic now. It only proposes
@@ -68,7 +69,7 @@ func (im *InputMover) surveyInputs(ctx context.Context, m *mirrorReader) (s inpu
 	if s.mirror, err = m.describeTopics(ctx, names); err != nil {
 		return s, err
 	}
-	s.openSet, err = im.open.fetchAll(ctx)
+	s.openSet, err = im.open.awaitAll(ctx)
 	return s, err
 }
 
@@ -136,7 +137,15 @@ func (im *InputMover) planSwitch(ctx context.Context, m *mirrorReader, starts ma
 	var faults []error
 	for _, p := range placings {
 		faults = append(faults, p.finish())
-		p.input.CompleteThrough = max(p.old.Resume.Bookmark.Latest, lastTimes[p.id])
+		applied := p.old.Resume.Bookmark.Latest
+		if applied > state.TimeOf(im.cfg.WallClock()) { // a producer's clock was ahead
+			applied = p.old.Resume.ReadAt
+		}
+		p.input.CompleteThrough = max(applied, lastTimes[p.id])
+		if p.input.Method == connectors.ResumeBehind && p.input.Offset == p.first && p.input.End > p.first {
+			plan.warnings = append(plan.warnings, fmt.Sprintf("%s partition %d has only records that are newer than all "+
+				"applied records, so unread records may be missing before them", p.id.Topic, p.id.Partition))
+		}
 		plan.inputs, plan.controls = append(plan.inputs, p.input), append(plan.controls, p.makeControl())
 	}
 	return plan, errors.Join(faults...)
@@ -146,9 +155,11 @@ func (im *InputMover) planSwitch(ctx context.Context, m *mirrorReader, starts ma
 type placing struct {
 	id     connectors.PartitionID
 	old    openPartition
+	first  int64 // the mirror's first offset
 	input  connectors.ResumedInput
 	search *resume.Search // nil if the offset is known without one
 	scan   partitionScan
+	fault  error // why no offset can be chosen
 }
 
 func beginPlacing(ctx context.Context, m *mirrorReader, t *mirrorTopic, old openPartition, start string) (*placing, error) {
@@ -157,7 +168,7 @@ func beginPlacing(ctx context.Context, m *mirrorReader, t *mirrorTopic, old open
 		return nil, fmt.Errorf("%s has %d partitions, but its partition %d was being read, so the topic is no mirror: "+
 			"add the partitions, or run 'anabranch cluster accept-gap %s'", t.Name, t.Partitions, n, t.Name)
 	}
-	p := &placing{id: t.partitionID(n), old: old,
+	p := &placing{id: t.partitionID(n), old: old, first: t.Starts[n],
 		input: connectors.ResumedInput{Topic: t.Name, Partition: n, OldOffset: old.Next, End: t.ends[n]}}
 	given, isGiven, err := findGivenOffset(ctx, m, t, n, start)
 	switch {
@@ -165,8 +176,11 @@ func beginPlacing(ctx context.Context, m *mirrorReader, t *mirrorTopic, old open
 		return nil, fmt.Errorf("start of %s: %w", t.Name, err)
 	case isGiven:
 		p.input.Offset, p.input.Method = given, connectors.ResumeGiven
-	case old.Next == 0 && old.Resume.Bookmark.Records == 0:
+	case old.Resume.ReadAt == 0 && (old.Next == 0 || t.Starts[n] == t.ends[n]):
 		p.input.Offset, p.input.Method = t.Starts[n], connectors.ResumeUnread
+	case old.Resume.ReadAt == 0:
+		p.fault = errors.New("it is not known which records were applied, because the partition was not read to " +
+			"its end since it was opened, or since the upgrade")
 	default:
 		p.search = resume.NewSearch(&old.Resume)
 		p.scan = partitionScan{next: t.Starts[n], end: t.ends[n], visit: p.search.AddRecord}
@@ -200,13 +214,13 @@ func findGivenOffset(ctx context.Context, m *mirrorReader, t *mirrorTopic, n int
 	return offset, true, nil
 }
 
-func (p *placing) finish() (err error) {
-	if p.search == nil {
-		return nil
+func (p *placing) finish() error {
+	if p.search != nil {
+		p.input.Offset, p.input.Method, p.fault = p.search.Finish(p.scan.next)
 	}
-	if p.input.Offset, p.input.Method, err = p.search.Finish(p.scan.next); err != nil {
+	if p.fault != nil {
 		return fmt.Errorf("%s partition %d: %w; give its offset with --start %s=%d:OFFSET",
-			p.id.Topic, p.id.Partition, err, p.id.Topic, p.id.Partition)
+			p.id.Topic, p.id.Partition, p.fault, p.id.Topic, p.id.Partition)
 	}
 	return nil
 }
@@ -304,7 +318,9 @@ func (im *InputMover) applyControls(ctx context.Context, controls []core.Control
 			}
 		}
 		open, err := im.open.fetchAll(ctx)
-		isPending := func(c core.Control) bool { return len(open.topics[c.Partition.Topic]) > 1 }
+		isPending := func(c core.Control) bool {
+			return len(open.topics[c.Partition.Topic]) > 1 || open.findPartition(*c.Partition) == nil
+		}
 		if err == nil && !slices.ContainsFunc(controls, isPending) {
 			return nil
 		}

@@ -17,23 +17,25 @@ import (
 
 // Search looks at a mirror's committed records, in order, from the first one with a timestamp of [Search.From] or later.
 //
-// A record with a later timestamp than all applied records was not applied, and neither was any record after it. The
-// search ends there, unless it has found the last applied record before.
+// It ends at the last applied record. If the mirror lacks that record, reading resumes at the first record that has a
+// later timestamp than all applied records. No record after that one may be as old as an applied record, because a
+// bookmark knows nothing of the records from before the upgrade, or from before the topic's start.
 type Search struct {
 	wanted core.Bookmark
 	readAt state.Time
 
 	seen         core.Bookmark // of the records so far
-	offset       int64         // where to resume, if isFound or hasEnded
+	offset       int64         // where to resume, if isFound or hasNewer
 	isFound      bool
-	hasEnded     bool
+	hasNewer     bool // a record is newer than all applied records
+	isDisordered bool // an older record follows such a record
 	isAppendTime bool
 }
 
 // clockSlack is how far a producer's clock may be ahead of log time. A failover takes longer than that.
 const clockSlack = 10 * state.Second
 
-// NewSearch returns a search for the end of the applied records. Without a bookmark, nothing was applied since
+// NewSearch returns a search for the end of the applied records. Without a bookmark, the partition was at its end at
 // from.ReadAt, so the records up to that time count as applied.
 func NewSearch(from *core.Resume) *Search {
 	s := &Search{wanted: from.Bookmark, readAt: from.ReadAt}
@@ -49,12 +51,15 @@ func (s *Search) From() state.Time { return min(s.wanted.LastTime(), s.readAt) }
 // AddRecord takes the next record, and reports whether the search needs more.
 func (s *Search) AddRecord(r *connectors.RawRecord) bool {
 	s.isAppendTime = r.IsAppendTime
-	if r.Time > s.wanted.Latest {
-		if !s.isFound {
-			s.offset = r.Offset
-		}
-		s.hasEnded = true
+	switch isNewer := r.Time > s.wanted.Latest; {
+	case isNewer && s.isFound:
 		return false
+	case isNewer && !s.hasNewer:
+		s.offset, s.hasNewer = r.Offset, true
+		return true
+	case s.hasNewer:
+		s.isDisordered = !isNewer
+		return isNewer
 	}
 	hash := core.HashRecord(r.Key, r.Value, r.Time)
 	s.seen.AddRecord(hash, r.Time)
@@ -84,7 +89,10 @@ func (s *Search) Finish(end int64) (offset int64, method string, err error) {
 	case s.seen.Records > 0 && s.seen.LastTime() > s.readAt+clockSlack:
 		return 0, "", fmt.Errorf("an applied record has the timestamp %s, which was in the future, "+
 			"so a record of %s may be either applied or new", s.wanted.Latest, s.seen.LastTime())
-	case s.hasEnded:
+	case s.isDisordered:
+		return 0, "", fmt.Errorf("the record at offset %d is newer than all applied records, but an older record "+
+			"follows it, so either may have been applied", s.offset)
+	case s.hasNewer:
 		end = s.offset
 	}
 	if s.wanted.Records == 0 {

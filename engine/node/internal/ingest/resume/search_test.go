@@ -88,6 +88,7 @@ func TestMirrorsThatDifferFromTheOriginal(t *testing.T) {
 		"the same, and the mirror behind":   {applied: records{a, future, b, c}, mirror: records{a, future, b}, want: 3},
 		"the same, and producers moved":     {applied: records{a, future, b}, mirror: records{a, later}, fault: "in the future"},
 		"timestamps of the broker":          {applied: records{a}, mirror: records{restamped}, fault: "LogAppendTime"},
+		"a fast clock before the bookmark":  {applied: records{a, c}, mirror: records{b, a, c, d}, fault: "either may"},
 		"no bookmark":                       {mirror: records{a, b, later}, want: 2},
 	} {
 		got, _, err := searchMirror(applyRecords(test.applied, 2, epoch+state.Second), test.mirror)
