@@ -26,6 +26,8 @@ type OutputReader interface {
 // OutputIndex knows which records the output topics had when they were read.
 type OutputIndex interface {
 	Contains(r *OutRecord) bool
+	// HasNewer reports whether a record with the same topic and key was decided at a later time.
+	HasNewer(r *OutRecord) bool
 	// PartitionOf returns the partition to which a sink writes the record.
 	PartitionOf(r *OutRecord) int32
 }

@@ -3,6 +3,7 @@ package kafka
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/cespare/xxhash/v2"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -56,6 +57,7 @@ func identifyCluster(ctx context.Context, client *kgo.Client) (string, error) {
 // outputIndex implements [connectors.OutputIndex] with a hash of each record's identity.
 type outputIndex struct {
 	records    map[uint64]struct{}
+	latest     map[uint64]int64 // by hash of topic and key, when the last record was decided
 	partitions map[string]int32 // by topic
 	byKey      kgo.TopicPartitioner
 }
@@ -71,13 +73,15 @@ func (s *Sink) ReadOutput(ctx context.Context, topics []string, since state.Time
 	if err != nil {
 		return nil, err
 	}
-	index := &outputIndex{records: map[uint64]struct{}{}, partitions: map[string]int32{},
+	index := &outputIndex{records: map[uint64]struct{}{}, latest: map[uint64]int64{}, partitions: map[string]int32{},
 		byKey: kgo.StickyKeyPartitioner(nil).ForTopic("")}
 	for _, info := range infos {
 		index.partitions[info.Name] = info.Partitions
 	}
 	err = ReadSince(ctx, s.cfg, topics, since, func(id connectors.PartitionID, r *connectors.RawRecord) error {
 		index.records[hashIdentity(id.Topic, r.Key, r.Value, r.Headers)] = struct{}{}
+		key := hashKey(id.Topic, r.Key)
+		index.latest[key] = max(index.latest[key], readDecisionTime(r.Headers))
 		return nil
 	})
 	if err != nil {
@@ -93,6 +97,25 @@ func hashIdentity(topic string, key, value []byte, headers []connectors.Header) 
 		return xxhash.Sum64String(topic + "\x00" + r.id + "\x00" + r.time)
 	}
 	return xxhash.Sum64String(topic + "\x00" + string(key) + "\x00" + string(value))
+}
+
+func hashKey(topic string, key []byte) uint64 {
+	return xxhash.Sum64String(topic + "\x00" + string(key))
+}
+
+// readDecisionTime returns microseconds, or 0 if the headers have no valid time.
+func readDecisionTime(headers []connectors.Header) int64 {
+	decided, err := time.Parse(time.RFC3339Nano, recordIDOf(headers).time)
+	if err != nil {
+		return 0
+	}
+	return decided.UnixMicro()
+}
+
+// HasNewer implements [connectors.OutputIndex].
+func (x *outputIndex) HasNewer(r *connectors.OutRecord) bool {
+	decided := readDecisionTime(r.Headers)
+	return decided != 0 && x.latest[hashKey(r.Topic, r.Key)] > decided
 }
 
 // Contains implements [connectors.OutputIndex].

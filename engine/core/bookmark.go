@@ -5,6 +5,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"anabranch.dev/engine/core/internal/changelog"
 	"anabranch.dev/state"
 )
 
@@ -50,10 +51,20 @@ func (b *Bookmark) LastTime() state.Time { return b.Latest - b.Behind }
 
 // Resume is what a partition takes over from the partition that it replaces.
 type Resume struct {
-	TopicID  string     `v:"topic_id"` // of the replaced partition
-	Bookmark Bookmark   `v:"bookmark"`
-	ReadAt   state.Time `v:"read_at"`  // see [PartitionState]
-	IDShift  int64      `v:"id_shift"` // see [PartitionState]
-	High     state.Time `v:"high"`
-	Idle     bool       `v:"idle"`
+	Bookmark Bookmark              `v:"bookmark"`
+	ReadAt   state.Time            `v:"read_at"`  // see [PartitionState]
+	IDShift  int64                 `v:"id_shift"` // see [PartitionState]
+	High     state.Time            `v:"high"`
+	Idle     bool                  `v:"idle"`
+	Binlog   *changelog.CarriedRun `v:"binlog"` // nil unless the partition has changes from MySQL
+}
+
+// ResumeOf returns what a successor would take over from one of [Core.Partitions].
+func (c *Core) ResumeOf(p *PartitionState) Resume {
+	r := Resume{Bookmark: p.Bookmark, ReadAt: p.ReadAt, IDShift: p.IDShift, High: p.High, Idle: p.Idle}
+	stored := c.inputs.byPartition[p.Partition]
+	c.txn.store.Look(state.CellID{Shard: stored.shard, Stage: stagePosition, Key: stored.key}, func(cell state.Cell) {
+		r.Binlog = changelog.ExportRun(cell)
+	})
+	return r
 }

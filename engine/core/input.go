@@ -204,9 +204,7 @@ func (in *inputs) noteStart(p *position, k *Control) {
 	// After a failback, the offsets that the partition had when it was closed mean nothing.
 	p.Next, p.Bookmark, p.ReadAt, p.IDShift = k.From, new(r.Bookmark), r.ReadAt, r.IDShift
 	p.High, p.Idle = min(r.High, in.logTime), r.Idle
-	if old := in.findServed(Partition{p.Partition.Topic, r.TopicID, p.Partition.Partition}); old != nil && old != p {
-		changelog.CopyRun(in.openCell(old.shard, stagePosition, old.key), in.openCell(p.shard, stagePosition, p.key))
-	}
+	changelog.ImportRun(in.openCell(p.shard, stagePosition, p.key), r.Binlog)
 }
 
 // noteEnd gives a partition without a bookmark the time up to which its records count as applied.

@@ -26,20 +26,20 @@ func (x *Bookmark) Visit(v state.Visitor) {
 
 func (x *Resume) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(6).String(x.TopicID).Struct(e, &x.Bookmark).Int(int64(x.ReadAt)).Int(x.IDShift).Int(int64(x.High)).Bool(x.Idle))
+		e.End(e.Fields(6).Struct(e, &x.Bookmark).Int(int64(x.ReadAt)).Int(x.IDShift).Int(int64(x.High)).Bool(x.Idle).Optional(e, x.Binlog != nil, x.Binlog))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).String(&x.TopicID)
 		state.VisitStruct(v, "bookmark", &x.Bookmark)
 		d.Fields(4).Int((*int64)(&x.ReadAt)).Int(&x.IDShift).Int((*int64)(&x.High)).Bool(&x.Idle)
+		state.VisitOptional(v, "binlog", &x.Binlog)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(38+len(x.TopicID)).AddStruct(true, &x.Bookmark)
+		b.Add(38).AddStruct(true, &x.Bookmark).AddStruct(x.Binlog != nil, x.Binlog)
 	} else {
-		v.String("topic_id", &x.TopicID)
 		state.VisitStruct(v, "bookmark", &x.Bookmark)
 		v.Time("read_at", &x.ReadAt)
 		v.Int("id_shift", &x.IDShift)
 		v.Time("high", &x.High)
 		v.Bool("idle", &x.Idle)
+		state.VisitOptional(v, "binlog", &x.Binlog)
 	}
 }
 

@@ -53,15 +53,22 @@ func (g *Group) AwaitsSwitch(ctx context.Context) (awaits bool, err error) {
 	}
 }
 
+// OutputSwitch says what [Group.SwitchOutput] is to do.
+type OutputSwitch struct {
+	Resend []string // aliases of topics whose delivered records are resent, besides those that the plan names
+	DryRun bool     // only compare
+	// Only, if set, resends just these shards' records, up to these numbers, and does not resume delivery.
+	Only []ShardNumber
+}
+
 // SwitchOutput resends what the mirror lacks, and then resumes delivery there. It does nothing unless
-// [Group.AwaitsSwitch]. resend has the aliases of topics whose delivered records are resent, besides those that the plan names. A dry
-// run only reads.
-func (g *Group) SwitchOutput(ctx context.Context, resend []string, dryRun bool) (found OutputComparison, err error) {
-	rs := &resender{cfg: g.cfg, resend: resend}
+// [Group.AwaitsSwitch].
+func (g *Group) SwitchOutput(ctx context.Context, q OutputSwitch) (found OutputComparison, err error) {
+	rs := &resender{cfg: g.cfg, resend: q.Resend, only: q.Only}
 	var start leader.Start
 	var binding core.KafkaBinding
 	if _, err := g.queryCore(ctx, connectors.Linearizable, func(c *core.Core) error {
-		start, binding, rs.last, rs.owned = leader.ReadStart(c), c.KafkaBinding(), c.LastPosition(), c.Shards()
+		start, binding, rs.last = leader.ReadStart(c), c.KafkaBinding(), c.LastPosition()
 		return nil
 	}); err != nil {
 		return found, err
@@ -70,7 +77,7 @@ func (g *Group) SwitchOutput(ctx context.Context, resend []string, dryRun bool) 
 	if awaits, err := g.AwaitsSwitch(ctx); err != nil || !awaits {
 		return found, err
 	}
-	rs.pending = start.Pending
+	rs.pending, rs.moved = start.Pending, start.Moved
 	if rs.view, err = g.OpenView(ctx, connectors.Linearizable); err != nil {
 		return found, err
 	}
@@ -79,7 +86,7 @@ func (g *Group) SwitchOutput(ctx context.Context, resend []string, dryRun bool) 
 		return found, err
 	}
 	defer rs.sink.Close()
-	if dryRun {
+	if q.DryRun {
 		found, _, err = rs.compareMirror(ctx)
 		return found, err
 	}
@@ -87,7 +94,7 @@ func (g *Group) SwitchOutput(ctx context.Context, resend []string, dryRun bool) 
 	if change.Cluster, err = identifyCluster(ctx, rs.sink); err != nil {
 		return found, err
 	}
-	if found, change.Progress, err = rs.fillMirror(ctx, start.Progress); err != nil {
+	if found, change.Progress, err = rs.fillMirror(ctx, start.Progress); err != nil || q.Only != nil {
 		return found, err
 	}
 	for _, t := range found.Topics { // the command's caller may be gone, and a repeated command compares nothing

@@ -95,11 +95,20 @@ func (r *reader) FindDecision(ctx context.Context, id string) (stage, key string
 	return stage, key, err
 }
 
+// OpenPartition is an input partition, with what a successor would take over from it.
+type OpenPartition struct {
+	Partition core.Partition
+	Next      int64
+	Resume    core.Resume
+}
+
 // ReadPartitions returns the partitions whose positions the group keeps, and the shards that it knows
 // to have moved. It is linearizable.
-func (r *reader) ReadPartitions(ctx context.Context) (partitions []core.PartitionState, moved []core.Placement, err error) {
+func (r *reader) ReadPartitions(ctx context.Context) (partitions []OpenPartition, moved []core.Placement, err error) {
 	_, err = r.queryCore(ctx, connectors.Linearizable, func(c *core.Core) error {
-		partitions = c.Partitions()
+		for _, p := range c.Partitions() {
+			partitions = append(partitions, OpenPartition{p.Partition, p.Next, c.ResumeOf(&p)})
+		}
 		moved = slices.DeleteFunc(c.Placements(), func(p core.Placement) bool { return p.Version == 0 })
 		return nil
 	})

@@ -26,7 +26,8 @@ type resender struct {
 	view    state.Reader        // has the copies of delivered records
 	pending []*operators.Record // not acknowledged, so always sent if missing
 	last    uint64              // the position of the last record that counts
-	owned   []state.Shard       // the group's shards
+	moved   []state.Shard       // the shards that have changed groups, here or elsewhere
+	only    []ShardNumber       // if set, only these shards' records are sent, up to these numbers
 	resend  []string            // aliases of topics, besides those that the plan names
 }
 
@@ -35,8 +36,16 @@ type OutputComparison struct {
 	Topics []connectors.ComparedOutput // with aliases for names
 	// HasNoCopies says that earlier records were delivered, and none of them could be looked for.
 	HasNoCopies bool
-	// HasMovedShard says that a missing record is of a shard that has left. Its next group must resend afterwards.
-	HasMovedShard bool
+	// Moved has the number of the first record to send, for each shard that has changed groups. Another group may have
+	// earlier records of the same keys.
+	Moved []ShardNumber
+}
+
+// ShardNumber is a number in one shard's outbox. The numbers continue when the shard moves.
+type ShardNumber struct{ Shard, Number uint64 }
+
+func findShard(list []ShardNumber, shard uint64) int {
+	return slices.IndexFunc(list, func(s ShardNumber) bool { return s.Shard == shard })
 }
 
 // A resend batch is about as large as delivery's first, which passes a slow link within a transaction's timeout.
@@ -97,12 +106,12 @@ func (rs *resender) readMirror(ctx context.Context) (connectors.OutputIndex, err
 
 // missingRecord is a record that the mirror lacks.
 type missingRecord struct {
-	position, shard uint64
-	time            state.Time
-	topic           string
-	isPending       bool
-	isReplaced      bool // its topic is compacted, and has a later record of the same key
-	isFirst         bool // no earlier record of its partition was looked for
+	position, shard, number uint64
+	time                    state.Time
+	topic                   string
+	isPending               bool
+	isReplaced              bool // its topic is compacted, and has a later record of the same key
+	isFirst                 bool // no earlier record of its partition was looked for
 }
 
 // findMissing returns the records that the mirror lacks, the number of records by topic, and the first position.
@@ -122,11 +131,12 @@ func (rs *resender) findMissing(ctx context.Context) (missing []*missingRecord, 
 			}
 			delete(byKey, key)
 		} else {
-			m := &missingRecord{position: r.Position, shard: r.Shard, time: r.Time, topic: r.Topic,
+			m := &missingRecord{position: r.Position, shard: r.Shard, number: r.Outbox, time: r.Time, topic: r.Topic,
 				isPending: isPending, isFirst: !seen[partition]}
 			missing = append(missing, m)
 			if rs.describeTopic(r.Topic).Compacted {
 				byKey[key] = append(byKey[key], m)
+				m.isReplaced = mirror.HasNewer(out) // the later record may be another group's
 			}
 		}
 		seen[partition], first = true, cmp.Or(first, r.Position)
@@ -153,9 +163,9 @@ func (rs *resender) compareMirror(ctx context.Context) (c OutputComparison, toSe
 			topic.From, topic.Until = min(cmp.Or(topic.From, m.time), m.time), max(topic.Until, m.time)
 			topic.IsUnchecked = topic.IsUnchecked || m.isFirst && !m.isPending && first > 1
 			if isResent || m.isPending {
-				toSend[m.position] = true
+				toSend[m.position] = rs.isSelected(m)
 				topic.Resent++
-				c.HasMovedShard = c.HasMovedShard || !slices.Contains(rs.owned, state.Shard(m.shard))
+				rs.noteMoved(&c, m)
 			} else {
 				topic.Missing++
 			}
@@ -164,6 +174,22 @@ func (rs *resender) compareMirror(ctx context.Context) (c OutputComparison, toSe
 	}
 	c.HasNoCopies = checked == int64(len(rs.pending)) && rs.last > uint64(checked)
 	return c, toSend, nil
+}
+
+func (rs *resender) isSelected(m *missingRecord) bool {
+	at := findShard(rs.only, m.shard)
+	return rs.only == nil || at >= 0 && m.number <= rs.only[at].Number
+}
+
+func (rs *resender) noteMoved(c *OutputComparison, m *missingRecord) {
+	if !slices.Contains(rs.moved, state.Shard(m.shard)) {
+		return
+	}
+	if at := findShard(c.Moved, m.shard); at >= 0 {
+		c.Moved[at].Number = min(c.Moved[at].Number, m.number)
+	} else {
+		c.Moved = append(c.Moved, ShardNumber{m.shard, m.number})
+	}
 }
 
 // sendRecords sends the records at some positions. The sink must be open.

@@ -213,6 +213,32 @@ func TestSwitchToALaggingMirror(t *testing.T) {
 	}
 }
 
+func TestSwitchResendsAMovedShardInOrder(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, 1, func(i int, cfg *Config) {
+		configureFailover(t, 2, time.Hour)(i, cfg)
+		cfg.Join = nil
+	})
+	r.startAll()
+	n, old := r.nodes[0], r.broker.Addr()
+	n.ready()
+	shard := n.placements.Sharding().ShardOf("a", false)
+	for i := range 4 { // each group gets two turns
+		n.outcome(fmt.Sprint(i), "a", 0)
+		r.expect("a", i+1)
+		if err := n.Move(patient(t), int(shard), 1-n.placements.GroupOf(shard)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	r.stopAll()
+	r.restartOn(startMirror(t, old, 2, func(string, int32) int { return 0 }))
+	report, err := r.nodes[0].switchKafka(connectors.SwitchRequest{})
+	got := consume(t, r.broker.Addr(), "t.totals", 0)
+	if want := []string{"a=1", "a=2", "a=3", "a=4"}; err != nil || !slices.Equal(got, want) || report.Outputs[0].Resent != 4 {
+		t.Errorf("switch = %+v, %v, and the mirror has %v; want %v", report, err, got, want)
+	}
+}
+
 func TestSwitchWithoutAWindowReportsWhatItCannotCheck(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, 1, func(i int, cfg *Config) {

@@ -85,23 +85,6 @@ func Track(partition state.Cell, change *operators.Change, cause *operators.Caus
 	return change.WithRepeat(t.Last.Repeat, cause)
 }
 
-// CopyRun lets a partition's mirror continue the partition's current run.
-func CopyRun(from, to state.Cell) {
-	stored, ok := from.Get(TabRun, "").(*run)
-	if !ok {
-		return
-	}
-	var keys []string
-	from.Scan(TabMark, operators.RowNumber(stored.Number), "", func(key string, _ state.Visitable) bool {
-		keys = append(keys, key)
-		return true
-	})
-	for _, key := range keys {
-		to.Set(TabMark, key, new(*from.Get(TabMark, key).(*mark)), 0)
-	}
-	to.Set(TabRun, "", new(*stored), 0)
-}
-
 // trackCommitTime notices when Debezium resumes within a compressed transaction, because it then reports the creation
 // time of the binlog file as the commit time. An earlier time alone is no proof: transactions may overlap.
 func (t *tracker) trackCommitTime(b *operators.Binlog, now state.Time) {

@@ -8,6 +8,36 @@ import (
 	statecodec "anabranch.dev/state/codec"
 )
 
+func (x *CarriedRun) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Run).Structs(e, len(x.Marks), func(i int) state.Visitable { return &x.Marks[i] }).Bool(x.IsTooLong))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "run", &x.Run)
+		state.VisitStructs(v, "marks", &x.Marks)
+		d.Fields(1).Bool(&x.IsTooLong)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11).AddStruct(true, &x.Run).AddStructs(len(x.Marks), func(i int) state.Visitable { return &x.Marks[i] })
+	} else {
+		state.VisitStruct(v, "run", &x.Run)
+		state.VisitStructs(v, "marks", &x.Marks)
+		v.Bool("too_long", &x.IsTooLong)
+	}
+}
+
+func (x *carriedMark) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Key).Struct(e, &x.Mark))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Key)
+		state.VisitStruct(v, "mark", &x.Mark)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Key)).AddStruct(true, &x.Mark)
+	} else {
+		v.String("key", &x.Key)
+		state.VisitStruct(v, "mark", &x.Mark)
+	}
+}
+
 func (x *run) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).Uint(x.Number).Uint(x.Length).Uint(x.Cursor).Struct(e, &x.Last).Int(int64(x.Committed)).Int(int64(x.FileBegan)).Bool(x.IsResumed).

@@ -135,9 +135,7 @@ func (op *OpenPartitions) serveOpened(ctx context.Context, q *rpc.GroupRequest) 
 			if t := (openTopic{Alias: p.Partition.Topic, ID: p.Partition.TopicID}); !slices.Contains(a.Topics, t) {
 				a.Topics = append(a.Topics, t)
 			}
-			a.Partitions = append(a.Partitions, openPartition{p.Partition, p.Next,
-				core.Resume{TopicID: p.Partition.TopicID, Bookmark: p.Bookmark,
-					ReadAt: p.ReadAt, IDShift: p.IDShift, High: p.High, Idle: p.Idle}})
+			a.Partitions = append(a.Partitions, openPartition(p))
 		}
 		for _, m := range moved {
 			a.Moved = append(a.Moved, replica.ShardPlace{Shard: uint64(m.Shard), Group: uint64(m.Group), Version: m.Version})
@@ -158,8 +156,9 @@ type openTopic struct {
 	ID    string `v:"id"`
 }
 
+// openPartition is a [group.OpenPartition] on the wire.
 type openPartition struct {
 	Partition core.Partition `v:"partition"`
 	Next      int64          `v:"next"`
-	Resume    core.Resume    `v:"resume"` // what a successor would take over
+	Resume    core.Resume    `v:"resume"`
 }

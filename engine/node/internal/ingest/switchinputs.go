@@ -146,6 +146,10 @@ func (im *InputMover) planSwitch(ctx context.Context, m *mirrorReader, starts ma
 			plan.warnings = append(plan.warnings, fmt.Sprintf("%s partition %d has only records that are newer than all "+
 				"applied records, so unread records may be missing before them", p.id.Topic, p.id.Partition))
 		}
+		if run := p.old.Resume.Binlog; run != nil && run.IsTooLong {
+			plan.warnings = append(plan.warnings, fmt.Sprintf("%s partition %d was last read within a very large MySQL "+
+				"transaction; if its remainder repeats a change exactly, that counts as a duplicate", p.id.Topic, p.id.Partition))
+		}
 		plan.inputs, plan.controls = append(plan.inputs, p.input), append(plan.controls, p.makeControl())
 	}
 	return plan, errors.Join(faults...)

@@ -3,6 +3,7 @@ package ingest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -57,7 +58,7 @@ func (om *OutputMover) planSwitch(ctx context.Context, m *mirrorReader, resend [
 		plan.resend = append(plan.resend, aliases[name])
 	}
 	for id := range om.cfg.Groups {
-		a, err := om.callGroup(ctx, id, stepAsk, nil)
+		a, err := om.callGroup(ctx, &outputRequest{Group: uint64(id), Step: stepAsk})
 		if err != nil {
 			return nil, err
 		}
@@ -75,36 +76,79 @@ func (om *OutputMover) planSwitch(ctx context.Context, m *mirrorReader, resend [
 	return plan, err
 }
 
-// switchGroups takes one group at a time. The records of a shard that has moved are in two groups, so the group that
-// the shard has left goes first.
+// switchGroups returns what the mirror lacked before anything was resent.
 func (om *OutputMover) switchGroups(ctx context.Context, plan *outputPlan, dryRun, hasMoves bool) ([]connectors.ComparedOutput, error) {
-	callAll := func(groups []int, step string) (answers []*outputAnswer, err error) {
-		for _, id := range groups {
-			a, err := om.callGroup(ctx, id, step, plan.resend)
-			if err != nil {
-				return nil, err
-			}
-			answers = append(answers, a)
-		}
-		return answers, nil
+	if !dryRun && !hasMoves {
+		answers, err := om.callGroups(ctx, plan, stepSwitch)
+		return om.sumAnswers(plan, answers), err
 	}
-	order := plan.groups
-	if dryRun || hasMoves {
-		answers, err := callAll(plan.groups, stepCompare)
-		if err != nil || dryRun {
-			return om.sumAnswers(plan, answers), err
+	first, err := om.callGroups(ctx, plan, stepCompare)
+	if err != nil || dryRun {
+		return om.sumAnswers(plan, first), err
+	}
+	if err := om.resendMovedShards(ctx, plan, first); err != nil {
+		return nil, err
+	}
+	_, err = om.callGroups(ctx, plan, stepSwitch)
+	return om.sumAnswers(plan, first), err
+}
+
+// maxMoveRounds is far more than the moves of one shard within a mirror's lag.
+const maxMoveRounds = 100
+
+// resendMovedShards keeps a key's records in order although several groups have some. It goes on until only one group
+// has missing records of each shard.
+func (om *OutputMover) resendMovedShards(ctx context.Context, plan *outputPlan, answers []*outputAnswer) (err error) {
+	for range maxMoveRounds {
+		turns := chooseTurns(answers)
+		if len(turns) == 0 {
+			return nil
 		}
-		order = nil
-		for i, a := range answers {
-			if a.HasMovedShard {
-				order = slices.Insert(order, 0, plan.groups[i])
-			} else {
-				order = append(order, plan.groups[i])
+		for _, i := range slices.Sorted(maps.Keys(turns)) {
+			q := &outputRequest{Group: uint64(plan.groups[i]), Step: stepSwitch, Resend: plan.resend, Only: turns[i]}
+			if _, err := om.callGroup(ctx, q); err != nil {
+				return err
 			}
 		}
+		if answers, err = om.callGroups(ctx, plan, stepCompare); err != nil {
+			return err
+		}
 	}
-	answers, err := callAll(order, stepSwitch)
-	return om.sumAnswers(plan, answers), err
+	return errors.New("the resent records of a moved shard do not appear in the output topics")
+}
+
+// chooseTurns looks at each shard of which several answers have missing records. The answer with the earliest record
+// may send up to the next answer's first record. The result is by index of answer.
+func chooseTurns(answers []*outputAnswer) map[int][]shardNumber {
+	type claim struct {
+		answer int
+		first  uint64
+	}
+	claims := map[uint64][]claim{}
+	for i, a := range answers {
+		for _, moved := range a.Moved {
+			claims[moved.Shard] = append(claims[moved.Shard], claim{i, moved.Number})
+		}
+	}
+	turns := map[int][]shardNumber{}
+	for shard, list := range claims {
+		slices.SortStableFunc(list, func(a, b claim) int { return cmp.Compare(a.first, b.first) })
+		if len(list) > 1 {
+			turns[list[0].answer] = append(turns[list[0].answer], shardNumber{shard, list[1].first})
+		}
+	}
+	return turns
+}
+
+func (om *OutputMover) callGroups(ctx context.Context, plan *outputPlan, step string) (answers []*outputAnswer, err error) {
+	for _, id := range plan.groups {
+		a, err := om.callGroup(ctx, &outputRequest{Group: uint64(id), Step: step, Resend: plan.resend})
+		if err != nil {
+			return nil, err
+		}
+		answers = append(answers, a)
+	}
+	return answers, nil
 }
 
 func (om *OutputMover) sumAnswers(plan *outputPlan, answers []*outputAnswer) (list []connectors.ComparedOutput) {
@@ -135,11 +179,10 @@ func (om *OutputMover) sumAnswers(plan *outputPlan, answers []*outputAnswer) (li
 // earlierTime returns the earlier of two times, where 0 means none.
 func earlierTime(a, b state.Time) state.Time { return min(cmp.Or(a, b), cmp.Or(b, a)) }
 
-func (om *OutputMover) callGroup(ctx context.Context, id int, step string, resend []string) (*outputAnswer, error) {
-	q := &outputRequest{Group: uint64(id), Step: step, Resend: resend}
-	a, err := rpc.RouteToGroup(ctx, om.router, id, callSwitchOutput, rpc.Idempotent, q, om.serveOutput)
+func (om *OutputMover) callGroup(ctx context.Context, q *outputRequest) (*outputAnswer, error) {
+	a, err := rpc.RouteToGroup(ctx, om.router, int(q.Group), callSwitchOutput, rpc.Idempotent, q, om.serveOutput)
 	if err != nil {
-		return nil, fmt.Errorf("output of group %d: %w", id, err)
+		return nil, fmt.Errorf("output of group %d: %w", q.Group, err)
 	}
 	return a, nil
 }
@@ -150,8 +193,15 @@ func (om *OutputMover) serveOutput(ctx context.Context, q *outputRequest) (*outp
 		if a.IsNeeded, err = g.AwaitsSwitch(ctx); err != nil || !a.IsNeeded || q.Step == stepAsk {
 			return err
 		}
-		found, err := g.SwitchOutput(ctx, q.Resend, q.Step != stepSwitch)
-		a.HasNoCopies, a.HasMovedShard = found.HasNoCopies, found.HasMovedShard
+		wanted := group.OutputSwitch{Resend: q.Resend, DryRun: q.Step != stepSwitch}
+		for _, s := range q.Only {
+			wanted.Only = append(wanted.Only, group.ShardNumber(s))
+		}
+		found, err := g.SwitchOutput(ctx, wanted)
+		a.HasNoCopies = found.HasNoCopies
+		for _, s := range found.Moved {
+			a.Moved = append(a.Moved, shardNumber(s))
+		}
 		for _, t := range found.Topics {
 			a.Topics = append(a.Topics, comparedTopic{t.Topic, t.Checked, t.Resent, t.Missing, t.From, t.Until, t.IsUnchecked})
 		}
@@ -160,17 +210,24 @@ func (om *OutputMover) serveOutput(ctx context.Context, q *outputRequest) (*outp
 }
 
 type outputRequest struct {
-	Group  uint64   `v:"group"`
-	Step   string   `v:"step"`
-	Resend []string `v:"resend"`
+	Group  uint64        `v:"group"`
+	Step   string        `v:"step"`
+	Resend []string      `v:"resend"`
+	Only   []shardNumber `v:"only"`
+}
+
+// shardNumber is a [group.ShardNumber] on the wire.
+type shardNumber struct {
+	Shard  uint64 `v:"shard"`
+	Number uint64 `v:"number"`
 }
 
 // outputAnswer is a [group.OutputComparison] on the wire.
 type outputAnswer struct {
-	IsNeeded      bool            `v:"needed"`
-	HasNoCopies   bool            `v:"no_copies"`
-	HasMovedShard bool            `v:"moved_shard"`
-	Topics        []comparedTopic `v:"topics"`
+	IsNeeded    bool            `v:"needed"`
+	HasNoCopies bool            `v:"no_copies"`
+	Moved       []shardNumber   `v:"moved"`
+	Topics      []comparedTopic `v:"topics"`
 }
 
 type comparedTopic struct {

@@ -170,31 +170,49 @@ func (x *resumeRequest) Visit(v state.Visitor) {
 
 func (x *outputRequest) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).Uint(x.Group).String(x.Step).Strings(e, x.Resend))
+		e.End(e.Fields(4).Uint(x.Group).String(x.Step).Strings(e, x.Resend).Structs(e, len(x.Only), func(i int) state.Visitable { return &x.Only[i] }))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).Uint(&x.Group).String(&x.Step)
 		state.VisitStrings(v, "resend", &x.Resend)
+		state.VisitStructs(v, "only", &x.Only)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(19 + len(x.Step)).AddStrings(x.Resend)
+		b.Add(24+len(x.Step)).AddStrings(x.Resend).AddStructs(len(x.Only), func(i int) state.Visitable { return &x.Only[i] })
 	} else {
 		v.Uint("group", &x.Group)
 		v.String("step", &x.Step)
 		state.VisitStrings(v, "resend", &x.Resend)
+		state.VisitStructs(v, "only", &x.Only)
+	}
+}
+
+func (x *shardNumber) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Shard).Uint(x.Number))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Shard).Uint(&x.Number)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Uint("shard", &x.Shard)
+		v.Uint("number", &x.Number)
 	}
 }
 
 func (x *outputAnswer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Bool(x.IsNeeded).Bool(x.HasNoCopies).Bool(x.HasMovedShard).Structs(e, len(x.Topics), func(i int) state.Visitable { return &x.Topics[i] }))
+		e.End(e.Fields(4).Bool(x.IsNeeded).Bool(x.HasNoCopies).Structs(e, len(x.Moved), func(i int) state.Visitable { return &x.Moved[i] }).
+			Structs(e, len(x.Topics), func(i int) state.Visitable { return &x.Topics[i] }))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(3).Bool(&x.IsNeeded).Bool(&x.HasNoCopies).Bool(&x.HasMovedShard)
+		d.Fields(2).Bool(&x.IsNeeded).Bool(&x.HasNoCopies)
+		state.VisitStructs(v, "moved", &x.Moved)
 		state.VisitStructs(v, "topics", &x.Topics)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(8).AddStructs(len(x.Topics), func(i int) state.Visitable { return &x.Topics[i] })
+		b.Add(12).AddStructs(len(x.Moved), func(i int) state.Visitable { return &x.Moved[i] }).
+			AddStructs(len(x.Topics), func(i int) state.Visitable { return &x.Topics[i] })
 	} else {
 		v.Bool("needed", &x.IsNeeded)
 		v.Bool("no_copies", &x.HasNoCopies)
-		v.Bool("moved_shard", &x.HasMovedShard)
+		state.VisitStructs(v, "moved", &x.Moved)
 		state.VisitStructs(v, "topics", &x.Topics)
 	}
 }
