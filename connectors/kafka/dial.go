@@ -10,8 +10,8 @@ import (
 )
 
 // A broker whose host has died sends no reset. Kafka replaces that broker after about 9 seconds, and the clients here
-// must be free to ask for the replacement by then. The limits below concern the broker's operating system, so a broker
-// that is only slow never reaches them.
+// must be free to ask for the replacement by then. The limits below concern the broker's operating system. A broker that is
+// only slow reaches them only if it stops reading in the middle of a large request, which is then sent again.
 const (
 	// dialTimeout bounds a TCP connection and, separately, its TLS handshake.
 	dialTimeout = 3 * time.Second
