@@ -60,7 +60,7 @@ type Resume struct {
 }
 
 // ResumeOf returns what a successor would take over from one of [Core.Partitions].
-func (c *Core) ResumeOf(p *PartitionState) Resume {
+func ResumeOf(c *Core, p *PartitionState) Resume {
 	r := Resume{Bookmark: p.Bookmark, ReadAt: p.ReadAt, IDShift: p.IDShift, High: p.High, Idle: p.Idle}
 	stored := c.inputs.byPartition[p.Partition]
 	c.txn.store.Look(state.CellID{Shard: stored.shard, Stage: stagePosition, Key: stored.key}, func(cell state.Cell) {

@@ -29,6 +29,9 @@ type KafkaSwitch struct {
 	Number   uint64 `v:"number"`   // of this switch, from 1
 }
 
+// KafkaBindingOf returns what a group has recorded about its Kafka.
+func KafkaBindingOf(c *Core) KafkaBinding { return c.kafka.readBinding() }
+
 func (b *kafkaBinding) readBinding() KafkaBinding {
 	return rowOr(b.openGroupCell(), tabKafka, "", KafkaBinding{})
 }

@@ -151,6 +151,9 @@ func (c *outboxCopies) flushEntry() {
 	}
 }
 
+// ResendWindowOf returns for how long a group keeps copies of delivered records.
+func ResendWindowOf(c *Core) state.Time { return c.outbox.copies.head.Window }
+
 // VisitCopies visits a group's copies of output records in order of emission, with their payloads decoded. The last
 // copies may be of records that are still pending. It ends at the first error of fn.
 func VisitCopies(cfg *Config, r state.Reader, fn func(*operators.Record) error) (err error) {

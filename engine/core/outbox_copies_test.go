@@ -103,13 +103,13 @@ func TestOnlyTheNextSwitchChangesTheKafkaCluster(t *testing.T) {
 	} {
 		r.apply(0, core.Item{Control: &core.Control{Kind: step.kind, Kafka: &step.change}})
 		c, _ := r.restart()
-		if got := c.KafkaBinding().Cluster; got != step.want || c.ProgressOffset() != step.wantProgress {
+		if got := core.KafkaBindingOf(c).Cluster; got != step.want || c.ProgressOffset() != step.wantProgress {
 			t.Errorf("after %s %+v: cluster %s at %d; want %s at %d", step.kind, step.change, got, c.ProgressOffset(),
 				step.want, step.wantProgress)
 		}
 	}
 	r.cores[0].BeginIncarnation(r.index[0]+1, core.LanesContinue)
-	if c, _ := r.restart(); c.KafkaBinding().Cluster != "" {
-		t.Errorf("cluster after a restore = %s; want none", c.KafkaBinding().Cluster)
+	if c, _ := r.restart(); core.KafkaBindingOf(c).Cluster != "" {
+		t.Errorf("cluster after a restore = %s; want none", core.KafkaBindingOf(c).Cluster)
 	}
 }

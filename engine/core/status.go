@@ -110,12 +110,6 @@ func (c *Core) LastPosition() uint64 { return c.outbox.position }
 // ProgressOffset returns where a new leader starts reading the progress partition.
 func (c *Core) ProgressOffset() int64 { return c.outbox.progress }
 
-// KafkaBinding returns what the group has recorded about its Kafka.
-func (c *Core) KafkaBinding() KafkaBinding { return c.kafka.readBinding() }
-
-// ResendWindow returns for how long the group keeps copies of delivered records; see [VisitCopies].
-func (c *Core) ResendWindow() state.Time { return c.outbox.copies.head.Window }
-
 // OutboxRange returns the last acknowledged and the last assigned number of a shard's outbox.
 func (c *Core) OutboxRange(shard state.Shard) (acked, end uint64) {
 	s := &c.outbox.shards[shard]

@@ -29,14 +29,14 @@ var errKafkaSwitched = errors.New("delivery has switched to another Kafka cluste
 
 func newKafkaBinder(cfg *Config, c *core.Core, sink *sinkWorker) kafkaBinder {
 	b := kafkaBinder{sink: sink}
-	if cluster := c.KafkaBinding().Cluster; cluster != "" {
+	if cluster := core.KafkaBindingOf(c).Cluster; cluster != "" {
 		sink.cluster.Store(&cluster)
 	}
 	window := state.Time(cfg.ResendWindow.Microseconds())
 	if cfg.Core.Clock == core.ClockReplay { // log time would not say how long ago a record was delivered
 		window = 0
 	}
-	if window != c.ResendWindow() {
+	if window != core.ResendWindowOf(c) {
 		b.window = &core.Control{Kind: core.ControlResend, To: int64(window)}
 	}
 	return b

@@ -68,7 +68,7 @@ func (g *Group) SwitchOutput(ctx context.Context, q OutputSwitch) (found OutputC
 	var start leader.Start
 	var binding core.KafkaBinding
 	if _, err := g.queryCore(ctx, connectors.Linearizable, func(c *core.Core) error {
-		start, binding, rs.last = leader.ReadStart(c), c.KafkaBinding(), c.LastPosition()
+		start, binding, rs.last = leader.ReadStart(c), core.KafkaBindingOf(c), c.LastPosition()
 		return nil
 	}); err != nil {
 		return found, err

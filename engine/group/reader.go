@@ -107,7 +107,7 @@ type OpenPartition struct {
 func (r *reader) ReadPartitions(ctx context.Context) (partitions []OpenPartition, moved []core.Placement, err error) {
 	_, err = r.queryCore(ctx, connectors.Linearizable, func(c *core.Core) error {
 		for _, p := range c.Partitions() {
-			partitions = append(partitions, OpenPartition{p.Partition, p.Next, c.ResumeOf(&p)})
+			partitions = append(partitions, OpenPartition{p.Partition, p.Next, core.ResumeOf(c, &p)})
 		}
 		moved = slices.DeleteFunc(c.Placements(), func(p core.Placement) bool { return p.Version == 0 })
 		return nil

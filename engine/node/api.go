@@ -90,16 +90,6 @@ func (n *Node) AcceptClock(ctx context.Context) (changes []connectors.ClockChang
 	return n.repairer.AcceptClock(ctx)
 }
 
-// SwitchKafka implements [connectors.KafkaSwitcher].
-func (n *Node) SwitchKafka(ctx context.Context, q connectors.SwitchRequest) (connectors.SwitchReport, error) {
-	return n.switcher.SwitchKafka(ctx, q)
-}
-
-// AcceptGaps implements [connectors.KafkaSwitcher].
-func (n *Node) AcceptGaps(ctx context.Context, topics []string, dryRun bool) ([]connectors.Gap, error) {
-	return n.inputMover.AcceptGaps(ctx, topics, dryRun)
-}
-
 // SetPaused implements [connectors.Pauser].
 func (n *Node) SetPaused(ctx context.Context, paused bool) (list []connectors.PauseProgress, err error) {
 	return n.repairer.SetPaused(ctx, paused)

@@ -54,7 +54,7 @@
 //
 //	diskspace    Gauge.Run, from the start; Gauge.MeasureReplicas
 //	ingest       Inputs.Run, from the start; all others wait until the node is a member
-//	             Summaries.Run
+//	             Summaries.Run; Switcher.Run, also from the start
 //	supervision  Supervisor.RunSlot for each group, which runs its replica
 //	cluster      Prober.Run, Prober.AnnounceChanges, LinkProber.Run, Balancer.AvoidBrokenLinks, Reconciler.Run
 //	intergroup   Lanes.Run, Mover.Run, Merger.Run, Pacer.Run

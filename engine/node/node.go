@@ -64,8 +64,7 @@ type Node struct {
 	sideFetcher *ingest.SideFetcher
 	inputs      *ingest.Inputs
 	topicEditor *ingest.TopicEditor
-	inputMover  *ingest.InputMover
-	switcher    *ingest.Switcher
+	kafkaFailover
 
 	// Keeping the cluster together.
 	readiness        *cluster.Readiness
