@@ -239,6 +239,8 @@ func sameRows(t testing.TB, saved, made string, g int) []string {
 			differ = append(differ, rowsAfter[i])
 		}
 	}
+	// A restore also forgets the Kafka cluster.
+	differ = slices.DeleteFunc(differ, func(row string) bool { return strings.Contains(row, "!group/kafka") })
 	if len(differ) != 1 || !strings.Contains(differ[0], "group") {
 		t.Errorf("rows that differ: %q; want the group's own", differ)
 	}

@@ -43,8 +43,13 @@ func ImportRun(partition state.Cell, carried *CarriedRun) {
 	if carried == nil || carried.IsTooLong {
 		return
 	}
-	for _, m := range carried.Marks {
-		partition.Set(TabMark, m.Key, new(m.Mark), 0)
+	t := tracker{run: carried.Run, cell: partition}
+	t.storeMarks(carried.Marks)
+	t.storeRun()
+}
+
+func (t *tracker) storeMarks(marks []carriedMark) {
+	for _, m := range marks {
+		t.cell.Set(TabMark, m.Key, new(m.Mark), 0)
 	}
-	partition.Set(TabRun, "", new(carried.Run), 0)
 }

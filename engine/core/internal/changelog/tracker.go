@@ -77,13 +77,15 @@ func Track(partition state.Cell, change *operators.Change, cause *operators.Caus
 		t.trackCommitTime(change.Binlog, now)
 		t.addRecord(*change.Binlog)
 		t.sweepMarks()
-		partition.Set(TabRun, "", new(t.run), 0)
+		t.storeRun()
 	}
 	if t.IsResumed && cause.Time == change.Binlog.Committed {
 		cause.Time = max(cause.Time, t.Committed)
 	}
 	return change.WithRepeat(t.Last.Repeat, cause)
 }
+
+func (t *tracker) storeRun() { t.cell.Set(TabRun, "", new(t.run), 0) }
 
 // trackCommitTime notices when Debezium resumes within a compressed transaction, because it then reports the creation
 // time of the binlog file as the commit time. An earlier time alone is no proof: transactions may overlap.
