@@ -53,6 +53,8 @@ func Cut(p *Plan, stages ...string) *Builder {
 	for _, sink := range p.Sinks {
 		if slices.Contains(stages, sink.Port.Stage) {
 			b.addSink(sink)
+			isResent := func(t Topic) bool { return t.Alias == sink.Topic && t.Resent }
+			b.topics[sink.Topic].Resent = slices.ContainsFunc(p.Topics, isResent)
 		}
 	}
 	return b
