@@ -16,11 +16,10 @@ type link [2]*hosts.Host
 
 // delayedLinks is one row of the latency table in docs/reference/results.md.
 type delayedLinks struct {
-	name      string
-	links     []link
-	roundTrip time.Duration
+	name  string
+	links []link
 	// leastTrips is how many round trips on these links no order can avoid. A faster order has bypassed the delay.
-	leastTrips float64
+	leastTrips int
 }
 
 func listDelays(network *hosts.Network, c *cluster) []delayedLinks {
@@ -30,53 +29,64 @@ func listDelays(network *hosts.Network, c *cluster) []delayedLinks {
 		kafka = append(kafka, link{n.host, c.kafka.host})
 	}
 	clients := []link{{network.Client, c.kafka.host}}
-	const roundTrip = 20 * time.Millisecond
 	return []delayedLinks{
-		{"none", nil, 0, 0},
-		{"between nodes", peers, roundTrip, 1},
-		{"n2 to its peers", peers[:2], roundTrip, 0}, // with one group, n1 leads and has one near follower
-		{"nodes to Kafka", kafka, roundTrip, 2},
-		{"clients to Kafka", clients, roundTrip, 1},
-		{"nodes to all", slices.Concat(peers, kafka), roundTrip, 3},
-		{"nodes to all", slices.Concat(peers, kafka), 2 * time.Millisecond, 3},
+		{"between nodes", peers, 1},
+		{"n2 to its peers", peers[:2], 0}, // with one group, n1 leads and keeps one near follower
+		{"nodes to Kafka", kafka, 2},
+		{"nodes to all", slices.Concat(peers, kafka), 3},
+		{"clients to Kafka", clients, 1},
 	}
 }
 
+// latencyLoad is a rate of orders, with the delay that is measured at that rate.
+type latencyLoad struct {
+	perSecond      int
+	warmUp, sample int // orders
+	roundTrip      time.Duration
+}
+
+var latencyLoads = []latencyLoad{
+	// Orders arrive more often than round trips end, so each order waits for the work on earlier orders. The long delay
+	// gets there at a rate that needs little CPU time.
+	{perSecond: 20, warmUp: 600, sample: 200, roundTrip: 100 * time.Millisecond},
+	// Each order finds the cluster idle.
+	{perSecond: 3, warmUp: 3, sample: 30, roundTrip: 20 * time.Millisecond},
+}
+
 // TestLatencyPerRoundTrip measures the time from an order's producer to its decision's consumer, with delayed links.
-// At the low rate, an order finds the cluster idle. At the high rate, it waits for the work on earlier orders.
 func TestLatencyPerRoundTrip(t *testing.T) {
 	runWithOneAndThreeGroups(t, func(t *testing.T, groups int) {
 		runOnHosts(t, func(network *hosts.Network) {
 			c := startCluster(t, network, startBroker(t, network, "kafka"), clusterConfig{groups: groups})
 			load := startLoad(t, c.kafka)
 			prepareFault(c, load, c.nodes)
-			for _, sample := range []struct{ perSecond, warmUp, orders int }{{50, 1500, 400}, {3, 3, 30}} {
-				load.setRate(c.kafka, sample.perSecond)
-				sampleLatencies(load, sample.warmUp) // for the JVM, and the new producer's connections
-				var undelayed time.Duration
-				for _, delay := range listDelays(network, c) {
-					for _, l := range delay.links {
-						network.Delay(l[0], l[1], delay.roundTrip)
-					}
-					latencies := sampleLatencies(load, sample.orders)
-					network.Heal()
-					median, trips := percentile(latencies, 50), 0.0
-					if delay.links == nil {
-						undelayed = median
-					} else {
-						trips = float64(median-undelayed) / float64(delay.roundTrip)
-					}
-					t.Logf("%2d orders/s, %4v on %-17s min %7v, p50 %7v, p90 %7v; %.1f round trips; load average %s",
-						sample.perSecond, delay.roundTrip, delay.name+":", percentile(latencies, 0), median,
-						percentile(latencies, 90), trips, readLoadAverage(t))
-					if least := time.Duration(delay.leastTrips * float64(delay.roundTrip)); slices.Min(latencies) < least {
-						t.Errorf("the fastest order took %v; want at least %v", slices.Min(latencies), least)
-					}
-				}
+			for _, l := range latencyLoads {
+				measureDelays(network, c, load, l)
 			}
 			expectExactlyOnce(c, load)
 		})
 	})
+}
+
+func measureDelays(network *hosts.Network, c *cluster, load *orderLoad, l latencyLoad) {
+	t := c.t
+	load.setRate(c.kafka, l.perSecond)
+	sampleLatencies(load, l.warmUp)
+	undelayed := percentile(sampleLatencies(load, l.sample), 50)
+	t.Logf("%d orders/s: p50 %v without delay. With a round trip of %v:", l.perSecond, undelayed, l.roundTrip)
+	for _, delay := range listDelays(network, c) {
+		for _, link := range delay.links {
+			network.Delay(link[0], link[1], l.roundTrip)
+		}
+		latencies := sampleLatencies(load, l.sample)
+		network.Heal()
+		fastest, median := percentile(latencies, 0), percentile(latencies, 50)
+		t.Logf("%-17s min %7v, p50 %7v, p90 %7v; %.1f round trips; load average %s", delay.name+":", fastest, median,
+			percentile(latencies, 90), float64(median-undelayed)/float64(l.roundTrip), readLoadAverage(t))
+		if least := l.roundTrip * time.Duration(delay.leastTrips); fastest < least {
+			t.Errorf("%s: the fastest order took %v; want at least %v", delay.name, fastest, least)
+		}
+	}
 }
 
 // sampleLatencies returns how long each of the next orders waits for its decision.
