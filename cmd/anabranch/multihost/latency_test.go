@@ -22,10 +22,23 @@ type delayedLinks struct {
 	leastTrips int
 }
 
-func listDelays(network *hosts.Network, c *cluster) []delayedLinks {
-	var peers, kafka []link
+func listPeerLinks(c *cluster) (links []link) {
 	for i, n := range c.nodes {
-		peers = append(peers, link{n.host, c.nodes[(i+1)%len(c.nodes)].host})
+		links = append(links, link{n.host, c.nodes[(i+1)%len(c.nodes)].host})
+	}
+	return links
+}
+
+func delayLinks(network *hosts.Network, links []link, roundTrip time.Duration) {
+	for _, l := range links {
+		network.Delay(l[0], l[1], roundTrip)
+	}
+}
+
+func listDelays(network *hosts.Network, c *cluster) []delayedLinks {
+	peers := listPeerLinks(c)
+	var kafka []link
+	for _, n := range c.nodes {
 		kafka = append(kafka, link{n.host, c.kafka.host})
 	}
 	clients := []link{{network.Client, c.kafka.host}}
@@ -45,13 +58,12 @@ type latencyLoad struct {
 	roundTrip      time.Duration
 }
 
-var latencyLoads = []latencyLoad{
-	// Orders arrive more often than round trips end, so each order waits for the work on earlier orders. The long delay
-	// gets there at a rate that needs little CPU time.
-	{perSecond: 20, warmUp: 600, sample: 200, roundTrip: 100 * time.Millisecond},
-	// Each order finds the cluster idle.
-	{perSecond: 3, warmUp: 3, sample: 30, roundTrip: 20 * time.Millisecond},
-}
+var (
+	// In a busy cluster, orders arrive more often than round trips end, so each order waits for the work on earlier
+	// orders. The long delay gets there at a rate that needs little CPU time.
+	busyLoad = latencyLoad{perSecond: 20, warmUp: 600, sample: 200, roundTrip: 100 * time.Millisecond}
+	idleLoad = latencyLoad{perSecond: 3, warmUp: 3, sample: 30, roundTrip: 20 * time.Millisecond}
+)
 
 // TestLatencyPerRoundTrip measures the time from an order's producer to its decision's consumer, with delayed links.
 func TestLatencyPerRoundTrip(t *testing.T) {
@@ -60,9 +72,12 @@ func TestLatencyPerRoundTrip(t *testing.T) {
 			c := startCluster(t, network, startBroker(t, network, "kafka"), clusterConfig{groups: groups})
 			load := startLoad(t, c.kafka)
 			prepareFault(c, load, c.nodes)
-			for _, l := range latencyLoads {
-				measureDelays(network, c, load, l)
+			if groups == 1 {
+				measureDelays(network, c, load, busyLoad)
+			} else {
+				measureLagOfGroups(network, c, load)
 			}
+			measureDelays(network, c, load, idleLoad)
 			expectExactlyOnce(c, load)
 		})
 	})
@@ -75,17 +90,31 @@ func measureDelays(network *hosts.Network, c *cluster, load *orderLoad, l latenc
 	undelayed := percentile(sampleLatencies(load, l.sample), 50)
 	t.Logf("%d orders/s: p50 %v without delay. With a round trip of %v:", l.perSecond, undelayed, l.roundTrip)
 	for _, delay := range listDelays(network, c) {
-		for _, link := range delay.links {
-			network.Delay(link[0], link[1], l.roundTrip)
-		}
+		delayLinks(network, delay.links, l.roundTrip)
 		latencies := sampleLatencies(load, l.sample)
 		network.Heal()
+		load.awaitFlow() // so that no backlog reaches the next sample
 		fastest, median := percentile(latencies, 0), percentile(latencies, 50)
 		t.Logf("%-17s min %7v, p50 %7v, p90 %7v; %.1f round trips; load average %s", delay.name+":", fastest, median,
 			percentile(latencies, 90), float64(median-undelayed)/float64(l.roundTrip), readLoadAverage(t))
 		if least := l.roundTrip * time.Duration(delay.leastTrips); fastest < least {
 			t.Errorf("%s: the fastest order took %v; want at least %v", delay.name, fastest, least)
 		}
+	}
+}
+
+// measureLagOfGroups shows from which distance between their leaders several groups fall behind their input. The groups
+// read in common steps, and each step waits for the messages between them.
+func measureLagOfGroups(network *hosts.Network, c *cluster, load *orderLoad) {
+	sampleLatencies(load, busyLoad.warmUp)
+	for _, roundTrip := range []time.Duration{20 * time.Millisecond, 50 * time.Millisecond, 100 * time.Millisecond} {
+		delayLinks(network, listPeerLinks(c), roundTrip)
+		latencies := sampleLatencies(load, busyLoad.sample)
+		network.Heal()
+		load.awaitFlow()
+		tenth := len(latencies) / 10
+		c.t.Logf("%v between nodes: p50 %v for the first %d orders, %v for the last; load average %s", roundTrip,
+			percentile(latencies[:tenth], 50), tenth, percentile(latencies[len(latencies)-tenth:], 50), readLoadAverage(c.t))
 	}
 }
 
