@@ -80,8 +80,8 @@ func (s *Sink) ReadOutput(ctx context.Context, topics []string, since state.Time
 	}
 	err = ReadSince(ctx, s.cfg, topics, since, func(id connectors.PartitionID, r *connectors.RawRecord) error {
 		index.records[hashIdentity(id.Topic, r.Key, r.Value, r.Headers)] = struct{}{}
-		key := hashKey(id.Topic, r.Key)
-		index.latest[key] = max(index.latest[key], readDecisionTime(r.Headers))
+		// The last record counts, and not the highest time, because log time may have been set back.
+		index.latest[hashKey(id.Topic, r.Key)] = readDecisionTime(r.Headers)
 		return nil
 	})
 	if err != nil {
@@ -115,7 +115,8 @@ func readDecisionTime(headers []connectors.Header) int64 {
 // HasNewer implements [connectors.OutputIndex].
 func (x *outputIndex) HasNewer(r *connectors.OutRecord) bool {
 	decided := readDecisionTime(r.Headers)
-	return decided != 0 && x.latest[hashKey(r.Topic, r.Key)] > decided
+	latest := x.latest[hashKey(r.Topic, r.Key)]
+	return decided != 0 && latest > decided && latest <= time.Now().UnixMicro()
 }
 
 // Contains implements [connectors.OutputIndex].

@@ -59,9 +59,13 @@ type Resume struct {
 	Binlog   *changelog.CarriedRun `v:"binlog"` // nil unless the partition has changes from MySQL
 }
 
-// ResumeOf returns what a successor would take over from one of [Core.Partitions].
-func ResumeOf(c *Core, p *PartitionState) Resume {
+// ResumeOf returns what a successor would take over from one of [Core.Partitions]. Its Binlog may be large, and is left
+// out unless it is asked for.
+func ResumeOf(c *Core, p *PartitionState, withBinlog bool) Resume {
 	r := Resume{Bookmark: p.Bookmark, ReadAt: p.ReadAt, IDShift: p.IDShift, High: p.High, Idle: p.Idle}
+	if !withBinlog {
+		return r
+	}
 	stored := c.inputs.byPartition[p.Partition]
 	c.txn.store.Look(state.CellID{Shard: stored.shard, Stage: stagePosition, Key: stored.key}, func(cell state.Cell) {
 		r.Binlog = changelog.ExportRun(cell)

@@ -107,7 +107,13 @@ func (s *sinkWorker) openSink(ctx context.Context, from int64, r *sinkResult) {
 	var check sync.WaitGroup
 	var cluster string
 	var checkErr error
-	check.Go(func() { cluster, checkErr = s.checkCluster(ctx) })
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	check.Go(func() {
+		if cluster, checkErr = s.checkCluster(ctx); errors.Is(checkErr, connectors.ErrKafkaReplaced) {
+			cancel() // a mirror's open transactions may hold the opening up
+		}
+	})
 	r.progress, r.err = s.sink.Open(ctx, from)
 	check.Wait()
 	isReplaced := errors.Is(checkErr, connectors.ErrKafkaReplaced)

@@ -104,10 +104,10 @@ type OpenPartition struct {
 
 // ReadPartitions returns the partitions whose positions the group keeps, and the shards that it knows
 // to have moved. It is linearizable.
-func (r *reader) ReadPartitions(ctx context.Context) (partitions []OpenPartition, moved []core.Placement, err error) {
+func (r *reader) ReadPartitions(ctx context.Context, withBinlogs bool) (partitions []OpenPartition, moved []core.Placement, err error) {
 	_, err = r.queryCore(ctx, connectors.Linearizable, func(c *core.Core) error {
 		for _, p := range c.Partitions() {
-			partitions = append(partitions, OpenPartition{p.Partition, p.Next, core.ResumeOf(c, &p)})
+			partitions = append(partitions, OpenPartition{p.Partition, p.Next, core.ResumeOf(c, &p, withBinlogs)})
 		}
 		moved = slices.DeleteFunc(c.Placements(), func(p core.Placement) bool { return p.Version == 0 })
 		return nil

@@ -136,7 +136,8 @@ func (rs *resender) findMissing(ctx context.Context) (missing []*missingRecord, 
 			missing = append(missing, m)
 			if rs.describeTopic(r.Topic).Compacted {
 				byKey[key] = append(byKey[key], m)
-				m.isReplaced = mirror.HasNewer(out) // the later record may be another group's
+				// A moved shard's later record may be another group's.
+				m.isReplaced = !isPending && slices.Contains(rs.moved, state.Shard(r.Shard)) && mirror.HasNewer(out)
 			}
 		}
 		seen[partition], first = true, cmp.Or(first, r.Position)

@@ -138,13 +138,17 @@ func (im *InputMover) planSwitch(ctx context.Context, m *mirrorReader, starts ma
 	for _, p := range placings {
 		faults = append(faults, p.finish())
 		applied := p.old.Resume.Bookmark.Latest
-		if applied > state.TimeOf(im.cfg.WallClock()) { // a producer's clock was ahead
+		if applied == 0 || applied > state.TimeOf(im.cfg.WallClock()) { // no bookmark, or a producer's clock was ahead
 			applied = p.old.Resume.ReadAt
 		}
 		p.input.CompleteThrough = max(applied, lastTimes[p.id])
 		if p.input.Method == connectors.ResumeBehind && p.input.Offset == p.first && p.input.End > p.first {
 			plan.warnings = append(plan.warnings, fmt.Sprintf("%s partition %d has only records that are newer than all "+
 				"applied records, so unread records may be missing before them", p.id.Topic, p.id.Partition))
+		}
+		if p.input.Method == connectors.ResumeUnread && p.old.Next > 0 {
+			plan.warnings = append(plan.warnings, fmt.Sprintf("%s partition %d is empty in the mirror, and it is not known "+
+				"up to which time its records were applied", p.id.Topic, p.id.Partition))
 		}
 		if run := p.old.Resume.Binlog; run != nil && run.IsTooLong {
 			plan.warnings = append(plan.warnings, fmt.Sprintf("%s partition %d was last read within a very large MySQL "+

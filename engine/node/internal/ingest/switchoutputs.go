@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"anabranch.dev/connectors"
@@ -96,19 +97,19 @@ func (om *OutputMover) switchGroups(ctx context.Context, plan *outputPlan, dryRu
 // maxMoveRounds is far more than the moves of one shard within a mirror's lag.
 const maxMoveRounds = 100
 
-// resendMovedShards keeps a key's records in order although several groups have some. It goes on until only one group
-// has missing records of each shard.
+// resendMovedShards keeps a key's records in order although several groups have some. It sends all missing records of
+// the moved shards, because any group that has switched may deliver new ones.
 func (om *OutputMover) resendMovedShards(ctx context.Context, plan *outputPlan, answers []*outputAnswer) (err error) {
 	for range maxMoveRounds {
-		turns := chooseTurns(answers)
-		if len(turns) == 0 {
-			return nil
-		}
+		turns, isLast := chooseTurns(answers)
 		for _, i := range slices.Sorted(maps.Keys(turns)) {
 			q := &outputRequest{Group: uint64(plan.groups[i]), Step: stepSwitch, Resend: plan.resend, Only: turns[i]}
 			if _, err := om.callGroup(ctx, q); err != nil {
 				return err
 			}
+		}
+		if isLast {
+			return nil
 		}
 		if answers, err = om.callGroups(ctx, plan, stepCompare); err != nil {
 			return err
@@ -117,9 +118,9 @@ func (om *OutputMover) resendMovedShards(ctx context.Context, plan *outputPlan, 
 	return errors.New("the resent records of a moved shard do not appear in the output topics")
 }
 
-// chooseTurns looks at each shard of which several answers have missing records. The answer with the earliest record
-// may send up to the next answer's first record. The result is by index of answer.
-func chooseTurns(answers []*outputAnswer) map[int][]shardNumber {
+// chooseTurns lets, for each shard, the answer with the earliest missing record send up to the next answer's first
+// record. The result is by index of answer. isLast says that no record remains after these turns.
+func chooseTurns(answers []*outputAnswer) (turns map[int][]shardNumber, isLast bool) {
 	type claim struct {
 		answer int
 		first  uint64
@@ -130,14 +131,16 @@ func chooseTurns(answers []*outputAnswer) map[int][]shardNumber {
 			claims[moved.Shard] = append(claims[moved.Shard], claim{i, moved.Number})
 		}
 	}
-	turns := map[int][]shardNumber{}
+	turns, isLast = map[int][]shardNumber{}, true
 	for shard, list := range claims {
 		slices.SortStableFunc(list, func(a, b claim) int { return cmp.Compare(a.first, b.first) })
+		through := uint64(math.MaxUint64)
 		if len(list) > 1 {
-			turns[list[0].answer] = append(turns[list[0].answer], shardNumber{shard, list[1].first})
+			through, isLast = list[1].first, false
 		}
+		turns[list[0].answer] = append(turns[list[0].answer], shardNumber{shard, through})
 	}
-	return turns
+	return turns, isLast
 }
 
 func (om *OutputMover) callGroups(ctx context.Context, plan *outputPlan, step string) (answers []*outputAnswer, err error) {

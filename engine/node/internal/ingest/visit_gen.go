@@ -8,6 +8,30 @@ import (
 	statecodec "anabranch.dev/state/codec"
 )
 
+func (x *openedRequest) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Uint(x.Group))
+		if e.Level() >= feature.KafkaFailover {
+			e.End(e.Fields(1).Bool(x.WithBinlogs))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Uint(&x.Group)
+		if d.Level() >= feature.KafkaFailover {
+			d.Fields(1).Bool(&x.WithBinlogs)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+		if b.Level() >= feature.KafkaFailover {
+			b.Add(1)
+		}
+	} else {
+		v.Uint("group", &x.Group)
+		if v.Level() >= feature.KafkaFailover {
+			v.Bool("with_binlogs", &x.WithBinlogs)
+		}
+	}
+}
+
 func (x *openedAnswer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Structs(e, len(x.Topics), func(i int) state.Visitable { return &x.Topics[i] }).
