@@ -71,6 +71,7 @@ func TestNoRouteWritesInADryRun(t *testing.T) {
 	onlyRead := []string{"/v1/actions", "/v1/quotes", "/v1/coupon-checks", "/v1/orders/{order}/previews",
 		"/v1/guide/cards", "/v1/policy-checks", "/v1/condition-checks",
 		"/v1/erasure-previews"}
+	haveDryRun := []string{"/v1/cluster/switch-kafka", "/v1/cluster/accept-gap"} // as a field of the body
 	for path, item := range doc.Paths {
 		if item.Post == nil || slices.Contains(onlyRead, path) {
 			continue
@@ -85,7 +86,7 @@ func TestNoRouteWritesInADryRun(t *testing.T) {
 		if item.Post.RequestBody == nil {
 			refuses(path, `{"dryRun":true}`, code)
 			refuses(path, "dry_run=true", code)
-		} else if strings.HasPrefix(path, "/v1/cluster/") {
+		} else if strings.HasPrefix(path, "/v1/cluster/") && !slices.Contains(haveDryRun, path) {
 			refuses(path, `{"dry_run":true}`, "dry_run")
 		}
 	}

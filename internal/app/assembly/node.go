@@ -214,7 +214,9 @@ func (c Config) withDefaults() Config {
 	base := c.Kafka
 	if c.NewFetcher == nil {
 		c.NewFetcher = func() (connectors.Fetcher, error) { return kafka.NewFetcher(base) }
-		c.newBrokerProbe = func() (node.BrokerProbe, error) { return kafka.NewProbe(base) }
+		if len(base.Brokers) > 0 { // a caller may still remove the fetcher
+			c.newBrokerProbe = func() (node.BrokerProbe, error) { return kafka.NewProbe(base) }
+		}
 	}
 	if c.NewSink == nil {
 		c.NewSink = func(o node.SinkOptions) (connectors.Sink, error) {

@@ -21,10 +21,10 @@ func newClusterSwitchKafka() *cobra.Command {
 		Long: `First stop the mirror, set kafka.brokers to the standby cluster on every node, and restart
 the nodes. This command then finds the last applied record of each input partition in the
 mirror, and resumes after it. Within kafka.resend_window, it resends the missing records of
-the allocations topic and of compacted topics, and reports the gaps of the other output
-topics. If the command is interrupted, run it again. See docs/operate/kafka-failover.md.`,
+compacted topics and of the topics that must have no gaps, and reports the gaps of the other
+output topics. If the command is interrupted, run it again. See docs/operate/kafka-failover.md.`,
 		Example: `  anabranch cluster switch-kafka --dry-run
-  anabranch cluster switch-kafka --resend retail.alerts`,
+  anabranch cluster switch-kafka --resend my-topic`,
 		Args: cobra.NoArgs,
 	}
 	var body clusterapi.SwitchRequestBody
@@ -124,7 +124,7 @@ func newClusterAcceptGap() *cobra.Command {
 skipped, and a re-created topic is read from its start. Each gap is recorded in the Raft log.
 A later gap stops the input again. For a mirror of a topic, use 'cluster switch-kafka'.`,
 		Example: `  anabranch cluster accept-gap --dry-run
-  anabranch cluster accept-gap retail.clicks`,
+  anabranch cluster accept-gap my-topic`,
 	}
 	var body clusterapi.GapRequestBody
 	cmd.Flags().BoolVar(&body.DryRun, "dry-run", false, "only list the gaps")
