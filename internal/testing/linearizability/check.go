@@ -106,7 +106,7 @@ func checkLinearizable(model porcupine.Model, list []*Operation) error {
 		if n < len(list) {
 			part = asOf(list[n].Call, list[:n])
 		}
-		if err := checkPrefix(model, pruneAttempts(part)); err != nil || n >= len(list) {
+		if err := checkPrefix(model, pruneReads(pruneAttempts(part))); err != nil || n >= len(list) {
 			return err
 		}
 	}
@@ -192,6 +192,25 @@ func pruneAttempts(list []*Operation) (kept []*Operation) {
 		kept = append(kept, o)
 	}
 	return kept
+}
+
+// pruneReads shrinks the search, which otherwise tries every subset of the concurrent reads. If stock is only
+// received, each result is valid for one period. The read that returned first and the read that was called last
+// must both overlap that period, and then so does every other read with their result.
+func pruneReads(list []*Operation) []*Operation {
+	if slices.ContainsFunc(list, func(o *Operation) bool { return o.Kind != Read && o.Kind != Receive }) {
+		return list
+	}
+	firstReturn, lastCall := map[Stock]int64{}, map[Stock]int64{}
+	for _, o := range list {
+		if o.Kind == Read {
+			firstReturn[o.Stock] = min(cmp.Or(firstReturn[o.Stock], Never), o.Return)
+			lastCall[o.Stock] = max(lastCall[o.Stock], o.Call)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(list), func(o *Operation) bool {
+		return o.Kind == Read && o.Return != firstReturn[o.Stock] && o.Call != lastCall[o.Stock]
+	})
 }
 
 // checkIndexes checks answers against the log indexes they name. Unlike the search for

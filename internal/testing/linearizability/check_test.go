@@ -1,6 +1,10 @@
 package linearizability
 
-import "testing"
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
 
 // op is an operation that was called and returned at moments.
 func op(call, back int64, o Operation) Operation {
@@ -64,5 +68,31 @@ func TestOneDecision(t *testing.T) {
 	second.Decision = "another"
 	if err := checkOneDecision([]*Operation{&first, &second}); err == nil {
 		t.Error("two decisions about one order are taken for one")
+	}
+}
+
+// A delivery overlaps 100 concurrent reads that see it, and then one that doesn't.
+func TestManyConcurrentReads(t *testing.T) {
+	for _, c := range []struct {
+		name        string
+		lastCall    int64
+		isExplained bool
+	}{
+		{"the last read overlaps the others", 150, true},
+		{"the last read follows one of the others", 202, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			delivery := received(1, Never, 0, 3, Maybe)
+			list := []*Operation{&delivery}
+			for i := range int64(100) {
+				read := seen(2+i, 201+2*i, 3, 0)
+				list = append(list, &read)
+			}
+			last := seen(c.lastCall, 500, 0, 0)
+			err := checkLinearizable(stockModel, append(list, &last))
+			if c.isExplained && err != nil || !c.isExplained && !strings.Contains(fmt.Sprint(err), "no order") {
+				t.Errorf("checkLinearizable() = %v; want an explanation: %v", err, c.isExplained)
+			}
+		})
 	}
 }
