@@ -60,7 +60,8 @@ func assembleGroup(cfg *Config) *Group {
 	g.leadLoop = &leadLoop{cfg: cfg, failure: f, replica: g.replica, consensus: g.consensus, replies: replies}
 	g.requests = &requests{cfg: cfg, failure: f, replica: g.replica, consensus: g.consensus, lead: g.leadLoop, replies: replies}
 	g.reader = &reader{failure: f, replica: g.replica, consensus: g.consensus, lead: g.leadLoop, checks: leaderChecks{consensus: g.consensus}}
-	g.snapshotter = &snapshotter{cfg: cfg, failure: f, storage: g.storage, replica: g.replica, consensus: g.consensus}
+	g.snapshotter = &snapshotter{cfg: cfg, failure: f, storage: g.storage, replica: g.replica, consensus: g.consensus,
+		turn: make(chan struct{}, 1)}
 	g.backups = &backups{cfg: cfg, replica: g.replica, consensus: g.consensus, byID: map[string]*backup{}}
 	g.scrubber = &scrubber{cfg: cfg, failure: f, storage: g.storage, replica: g.replica, snapshotter: g.snapshotter}
 	g.spool = &spool{cfg: cfg, failure: f, storage: g.storage, consensus: g.consensus}

@@ -14,8 +14,7 @@ import (
 )
 
 // snapshotter decides when Raft takes a snapshot and how much log stays, and supplies the
-// checkpoint. It takes none of a halted group or during replay. Raft runs one snapshot at a
-// time, so it needs no lock.
+// checkpoint. It takes none of a halted group or during replay.
 type snapshotter struct {
 	cfg       *Config
 	failure   *failure
@@ -24,6 +23,9 @@ type snapshotter struct {
 	consensus *consensus
 
 	logBytes atomic.Int64 // of the entries since the last snapshot
+	// turn has a token during TakeSnapshot. A second caller could otherwise read logBytes after a snapshot has reset
+	// it, and so keep both snapshots from compacting the log.
+	turn chan struct{}
 }
 
 // trailingFactor times Config.SnapshotBytes is the most log that stays after a snapshot.
@@ -48,6 +50,8 @@ func (s *snapshotter) isDue(lastSnapshot uint64) bool {
 
 // TakeSnapshot takes a snapshot now and compacts the log.
 func (s *snapshotter) TakeSnapshot() error {
+	s.turn <- struct{}{}
+	defer func() { <-s.turn }()
 	r := s.consensus.raft
 	// The apply goroutine begins the snapshot. It must not wait for a batch first, even of entries that are on their way.
 	s.replica.applied.requestIndex(r.LastIndex() + maxUnapplied)
