@@ -7,7 +7,6 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/state"
@@ -42,9 +41,7 @@ func (s *Sink) IdentifyCluster(ctx context.Context) (string, error) {
 
 // identifyCluster asks a broker directly, because cached metadata may be the previous cluster's.
 func identifyCluster(ctx context.Context, client *kgo.Client) (string, error) {
-	request := kmsg.NewPtrMetadataRequest()
-	request.Topics = []kmsg.MetadataRequestTopic{} // nil would ask for all topics
-	response, err := request.RequestWith(ctx, client)
+	response, err := newBrokersRequest().RequestWith(ctx, client)
 	switch {
 	case err != nil:
 		return "", fmt.Errorf("look up the cluster id: %w", err)

@@ -27,9 +27,7 @@ func NewProbe(cfg Config) (*Probe, error) {
 
 // ListBrokers returns the ids of the brokers that Kafka considers alive.
 func (p *Probe) ListBrokers(ctx context.Context) ([]int32, error) {
-	req := kmsg.NewPtrMetadataRequest()
-	req.Topics = []kmsg.MetadataRequestTopic{} // nil would ask for all topics
-	resp, err := req.RequestWith(ctx, p.client)
+	resp, err := newBrokersRequest().RequestWith(ctx, p.client)
 	if err != nil {
 		return nil, fmt.Errorf("list brokers: %w", err)
 	}
@@ -42,12 +40,17 @@ func (p *Probe) ListBrokers(ctx context.Context) ([]int32, error) {
 
 // PingBroker sends one small request to a broker and waits for the response.
 func (p *Probe) PingBroker(ctx context.Context, id int32) error {
-	req := kmsg.NewPtrMetadataRequest()
-	req.Topics = []kmsg.MetadataRequestTopic{}
-	if _, err := p.client.Broker(int(id)).Request(ctx, req); err != nil {
+	if _, err := p.client.Broker(int(id)).Request(ctx, newBrokersRequest()); err != nil {
 		return fmt.Errorf("ping broker %d: %w", id, err)
 	}
 	return nil
+}
+
+// newBrokersRequest asks for the cluster's id and brokers, and for no topic.
+func newBrokersRequest() *kmsg.MetadataRequest {
+	request := kmsg.NewPtrMetadataRequest()
+	request.Topics = []kmsg.MetadataRequestTopic{} // nil would ask for all topics
+	return request
 }
 
 // Close ends the connections.
