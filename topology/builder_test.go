@@ -70,7 +70,9 @@ func TestAddLeavesTheTopicsToThePlan(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, want := fmt.Sprint(plan.Topics), "[{dead-letters false false false false false false} {in true false false false false false} {out false false false false false false}]"; got != want {
+	wantTopics := "[{dead-letters false false false false false false} {in true false false false false false} " +
+		"{out false false false false false false}]"
+	if got, want := fmt.Sprint(plan.Topics), wantTopics; got != want {
 		t.Errorf("topics = %s; want %s", got, want)
 	}
 }

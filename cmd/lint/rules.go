@@ -39,7 +39,8 @@ var homes = map[string][]string{
 
 // deterministic packages never see a clock, goroutine, random source, socket,
 // file, logger or unordered map range.
-var deterministic = []string{"state", "state/packing", "operators/...", "topology", "topology/stream", "engine/core/...", "engine/layout", "engine/fitness", "internal/lib/timezone"}
+var deterministic = []string{"state", "state/packing", "operators/...", "topology", "topology/stream",
+	"engine/core/...", "engine/layout", "engine/fitness", "internal/lib/timezone"}
 
 // exempt from the determinism rules: a test harness.
 var exempt = []string{"operators/operatortest"}

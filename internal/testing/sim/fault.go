@@ -33,7 +33,8 @@ const (
 
 // FaultKinds lists all kinds of faults.
 func FaultKinds() []string {
-	return []string{Crashes, Elections, Tails, Installs, Halts, Stalls, Clocks, Brokers, Topics, Networks, Moves, Upgrades, Twins, ProgressLosses, Outages, Recoveries, Regroups, Resizes, Links}
+	return []string{Crashes, Elections, Tails, Installs, Halts, Stalls, Clocks, Brokers, Topics, Networks, Moves,
+		Upgrades, Twins, ProgressLosses, Outages, Recoveries, Regroups, Resizes, Links}
 }
 
 func (w *world) isDisabled(kind string) bool { return slices.Contains(w.cfg.Without, kind) }
