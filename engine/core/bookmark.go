@@ -51,24 +51,38 @@ func (b *Bookmark) LastTime() state.Time { return b.Latest - b.Behind }
 
 // Resume is what a partition takes over from the partition that it replaces.
 type Resume struct {
-	Bookmark Bookmark              `v:"bookmark"`
-	ReadAt   state.Time            `v:"read_at"`  // see [PartitionState]
-	IDShift  int64                 `v:"id_shift"` // see [PartitionState]
-	High     state.Time            `v:"high"`
-	Idle     bool                  `v:"idle"`
-	Binlog   *changelog.CarriedRun `v:"binlog"` // nil unless the partition has changes from MySQL
+	Bookmark Bookmark   `v:"bookmark"`
+	ReadAt   state.Time `v:"read_at"`  // see [PartitionState]
+	IDShift  int64      `v:"id_shift"` // see [PartitionState]
+	High     state.Time `v:"high"`
+	Idle     bool       `v:"idle"`
 }
 
-// ResumeOf returns what a successor would take over from one of [Core.Partitions]. Its Binlog may be large, and is left
-// out unless it is asked for.
-func ResumeOf(c *Core, p *PartitionState, withBinlog bool) Resume {
-	r := Resume{Bookmark: p.Bookmark, ReadAt: p.ReadAt, IDShift: p.IDShift, High: p.High, Idle: p.Idle}
-	if !withBinlog {
-		return r
+// LatestApplied returns the Kafka timestamp up to which the partition's records count as applied, or 0 if none is known.
+func (r *Resume) LatestApplied() state.Time {
+	if r.Bookmark.Records == 0 {
+		return r.ReadAt
 	}
-	stored := c.inputs.byPartition[p.Partition]
-	c.txn.store.Look(state.CellID{Shard: stored.shard, Stage: stagePosition, Key: stored.key}, func(cell state.Cell) {
-		r.Binlog = changelog.ExportRun(cell)
+	return r.Bookmark.Latest
+}
+
+// Resume returns what a successor would take over from the partition.
+func (p *PartitionState) Resume() Resume {
+	return Resume{Bookmark: p.Bookmark, ReadAt: p.ReadAt, IDShift: p.IDShift, High: p.High, Idle: p.Idle}
+}
+
+// BinlogPage is a part of what a partition knows about the last MySQL transaction that it read.
+type BinlogPage = changelog.RunPage
+
+// BinlogPageOf returns an open partition's first page, or the one that begins at another page's Next. The page is nil
+// unless the partition has changes from MySQL.
+func BinlogPageOf(c *Core, partition Partition, from string) (page *BinlogPage, isServed bool) {
+	p := c.inputs.findServed(partition)
+	if p == nil {
+		return nil, false
+	}
+	c.txn.store.Look(state.CellID{Shard: p.shard, Stage: stagePosition, Key: p.key}, func(cell state.Cell) {
+		page = changelog.ExportRun(cell, from)
 	})
-	return r
+	return page, true
 }

@@ -31,6 +31,8 @@ func (c *Core) applyControl(k *Control) {
 		r.Code = c.kafka.switchCluster(k.Kafka)
 	case ControlAtEnd:
 		r.Code = c.inputs.noteEnd(k)
+	case ControlBinlog:
+		r.Code = c.inputs.importBinlog(k)
 	case ControlResend:
 		r.Code = c.outbox.copies.setWindow(state.Time(k.To))
 	case ControlGap:

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"anabranch.dev/engine/core/internal/changelog"
 	"fmt"
 
 	"anabranch.dev/operators"
@@ -161,6 +162,7 @@ const (
 	ControlSwitch  = "switch"  // deliver to another Kafka cluster
 	ControlAtEnd   = "at_end"  // a partition ended at From, at the time To
 	ControlResend  = "resend"  // set the resend window to To
+	ControlBinlog  = "binlog"  // give a mirror's partition a page of its original's last MySQL transaction
 )
 
 // Control is a command to the core from an administrator or the node.
@@ -182,6 +184,7 @@ type Control struct {
 	Level      uint64           `v:"level"`                                        // raise: the level from the next entry on
 	Topics     *Topics          `v:"topics" since:"feature.GoingLive" rare:"true"` // topics: the new list
 
-	Kafka  *KafkaSwitch `v:"kafka" since:"feature.KafkaFailover" rare:"true"`  // bind and switch
-	Resume *Resume      `v:"resume" since:"feature.KafkaFailover" rare:"true"` // open: if the partition is a mirror
+	Kafka  *KafkaSwitch       `v:"kafka" since:"feature.KafkaFailover" rare:"true"`  // bind and switch
+	Resume *Resume            `v:"resume" since:"feature.KafkaFailover" rare:"true"` // open: if the partition is a mirror
+	Binlog *changelog.RunPage `v:"binlog" since:"feature.KafkaFailover" rare:"true"`
 }

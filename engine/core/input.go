@@ -204,7 +204,20 @@ func (in *inputs) noteStart(p *position, k *Control) {
 	// After a failback, the offsets that the partition had when it was closed mean nothing.
 	p.Next, p.Bookmark, p.ReadAt, p.IDShift = k.From, new(r.Bookmark), r.ReadAt, r.IDShift
 	p.High, p.Idle = min(r.High, in.logTime), r.Idle
-	changelog.ImportRun(in.openCell(p.shard, stagePosition, p.key), r.Binlog)
+}
+
+// importBinlog stores a page for a partition that is about to be opened. An open partition has all pages, and may have
+// read on.
+func (in *inputs) importBinlog(k *Control) (code string) {
+	if k.Partition == nil || k.Binlog == nil || in.level < feature.KafkaFailover {
+		return "control_unknown"
+	}
+	shard := in.cfg.ShardOfPartition(*k.Partition)
+	code = in.placement.checkServed(shard)
+	if code == "" && in.findServed(*k.Partition) == nil {
+		changelog.ImportRun(in.openCell(shard, stagePosition, k.Partition.String()), k.Binlog)
+	}
+	return code
 }
 
 // noteEnd gives a partition without a bookmark the time up to which its records count as applied.

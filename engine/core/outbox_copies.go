@@ -154,6 +154,14 @@ func (c *outboxCopies) flushEntry() {
 // ResendWindowOf returns for how long a group keeps copies of delivered records.
 func ResendWindowOf(c *Core) state.Time { return c.outbox.copies.head.Window }
 
+// ResendHorizonOf returns the log time by which the records that have left the resend window were delivered, or 0.
+func ResendHorizonOf(c *Core) state.Time {
+	if marks := c.outbox.copies.head.Marks; len(marks) > 0 {
+		return marks[0].By
+	}
+	return 0
+}
+
 // VisitCopies visits a group's copies of output records in order of emission, with their payloads decoded. The last
 // copies may be of records that are still pending. It ends at the first error of fn.
 func VisitCopies(cfg *Config, r state.Reader, fn func(*operators.Record) error) (err error) {
@@ -185,7 +193,8 @@ func decodeRecord(cfg *Config, r *operators.Record) error {
 	if r.Payload.Value != nil {
 		return nil
 	}
-	if r.Payload.Value = NewPayload(cfg.Plan, r); r.Payload.Value == nil {
+	r.Payload.Value = NewPayload(cfg.Plan, r)
+	if r.Payload.Value == nil {
 		return fmt.Errorf("record %s: the topology no longer has the type %s", r.ID, r.Type)
 	}
 	if err := cfg.Codec.Decode(r.Payload.Raw, r.Payload.Value); err != nil {

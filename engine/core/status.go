@@ -70,7 +70,8 @@ func (c *Core) Partitions() []PartitionState {
 			continue
 		}
 		s := PartitionState{Partition: p.Partition, Next: p.Next, Events: p.Events, High: p.High, Idle: p.Idle, Gap: p.Gap}
-		if s.ReadAt, s.IDShift = p.ReadAt, p.IDShift; p.Bookmark != nil {
+		s.ReadAt, s.IDShift = p.ReadAt, p.IDShift
+		if p.Bookmark != nil {
 			s.Bookmark = *p.Bookmark
 		}
 		if k := c.outcomes.counters[p.key]; k != nil {

@@ -26,20 +26,18 @@ func (x *Bookmark) Visit(v state.Visitor) {
 
 func (x *Resume) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(6).Struct(e, &x.Bookmark).Int(int64(x.ReadAt)).Int(x.IDShift).Int(int64(x.High)).Bool(x.Idle).Optional(e, x.Binlog != nil, x.Binlog))
+		e.End(e.Fields(5).Struct(e, &x.Bookmark).Int(int64(x.ReadAt)).Int(x.IDShift).Int(int64(x.High)).Bool(x.Idle))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "bookmark", &x.Bookmark)
 		d.Fields(4).Int((*int64)(&x.ReadAt)).Int(&x.IDShift).Int((*int64)(&x.High)).Bool(&x.Idle)
-		state.VisitOptional(v, "binlog", &x.Binlog)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(38).AddStruct(true, &x.Bookmark).AddStruct(x.Binlog != nil, x.Binlog)
+		b.Add(33).AddStruct(true, &x.Bookmark)
 	} else {
 		state.VisitStruct(v, "bookmark", &x.Bookmark)
 		v.Time("read_at", &x.ReadAt)
 		v.Int("id_shift", &x.IDShift)
 		v.Time("high", &x.High)
 		v.Bool("idle", &x.Idle)
-		state.VisitOptional(v, "binlog", &x.Binlog)
 	}
 }
 
@@ -449,11 +447,11 @@ func (x *Control) Visit(v state.Visitor) {
 		e.End(e.Fields(15).String(x.ID).String(x.Kind).Optional(e, x.Partition != nil, x.Partition).Int(x.From).Int(x.To).String(x.Reason).String(x.DeadLetter).
 			Optional(e, x.Event != nil, x.Event).Uint(x.Index).Uint(x.Message).Uint(x.Shard).Uint(x.Group).Uint(x.Move).Optional(e, x.Members != nil, x.Members).
 			Uint(x.Level))
-		if e.Level() >= feature.GoingLive && (x.Topics != nil || x.Kafka != nil || x.Resume != nil) {
+		if e.Level() >= feature.GoingLive && (x.Topics != nil || x.Kafka != nil || x.Resume != nil || x.Binlog != nil) {
 			e.End(e.Fields(1).Optional(e, x.Topics != nil, x.Topics))
 		}
-		if e.Level() >= feature.KafkaFailover && (x.Kafka != nil || x.Resume != nil) {
-			e.End(e.Fields(2).Optional(e, x.Kafka != nil, x.Kafka).Optional(e, x.Resume != nil, x.Resume))
+		if e.Level() >= feature.KafkaFailover && (x.Kafka != nil || x.Resume != nil || x.Binlog != nil) {
+			e.End(e.Fields(3).Optional(e, x.Kafka != nil, x.Kafka).Optional(e, x.Resume != nil, x.Resume).Optional(e, x.Binlog != nil, x.Binlog))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.ID).String(&x.Kind)
@@ -469,15 +467,16 @@ func (x *Control) Visit(v state.Visitor) {
 		if d.Level() >= feature.KafkaFailover && d.VisitsRare(false) {
 			state.VisitOptional(v, "kafka", &x.Kafka)
 			state.VisitOptional(v, "resume", &x.Resume)
+			state.VisitOptional(v, "binlog", &x.Binlog)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(107+len(x.ID)+len(x.Kind)+len(x.Reason)+len(x.DeadLetter)).AddStruct(x.Partition != nil, x.Partition).AddStruct(x.Event != nil, x.Event).
 			AddStruct(x.Members != nil, x.Members)
-		if b.Level() >= feature.GoingLive && (x.Topics != nil || x.Kafka != nil || x.Resume != nil) {
+		if b.Level() >= feature.GoingLive && (x.Topics != nil || x.Kafka != nil || x.Resume != nil || x.Binlog != nil) {
 			b.Add(5).AddStruct(x.Topics != nil, x.Topics)
 		}
-		if b.Level() >= feature.KafkaFailover && (x.Kafka != nil || x.Resume != nil) {
-			b.Add(10).AddStruct(x.Kafka != nil, x.Kafka).AddStruct(x.Resume != nil, x.Resume)
+		if b.Level() >= feature.KafkaFailover && (x.Kafka != nil || x.Resume != nil || x.Binlog != nil) {
+			b.Add(15).AddStruct(x.Kafka != nil, x.Kafka).AddStruct(x.Resume != nil, x.Resume).AddStruct(x.Binlog != nil, x.Binlog)
 		}
 	} else {
 		v.String("id", &x.ID)
@@ -495,12 +494,13 @@ func (x *Control) Visit(v state.Visitor) {
 		v.Uint("move", &x.Move)
 		state.VisitOptional(v, "members", &x.Members)
 		v.Uint("level", &x.Level)
-		if v.Level() >= feature.GoingLive && state.VisitsRare(v, x.Topics != nil || x.Kafka != nil || x.Resume != nil) {
+		if v.Level() >= feature.GoingLive && state.VisitsRare(v, x.Topics != nil || x.Kafka != nil || x.Resume != nil || x.Binlog != nil) {
 			state.VisitOptional(v, "topics", &x.Topics)
 		}
-		if v.Level() >= feature.KafkaFailover && state.VisitsRare(v, x.Kafka != nil || x.Resume != nil) {
+		if v.Level() >= feature.KafkaFailover && state.VisitsRare(v, x.Kafka != nil || x.Resume != nil || x.Binlog != nil) {
 			state.VisitOptional(v, "kafka", &x.Kafka)
 			state.VisitOptional(v, "resume", &x.Resume)
+			state.VisitOptional(v, "binlog", &x.Binlog)
 		}
 	}
 }

@@ -69,6 +69,7 @@ func (g *Group) SwitchOutput(ctx context.Context, q OutputSwitch) (found OutputC
 	var binding core.KafkaBinding
 	if _, err := g.queryCore(ctx, connectors.Linearizable, func(c *core.Core) error {
 		start, binding, rs.last = leader.ReadStart(c), core.KafkaBindingOf(c), c.LastPosition()
+		rs.horizon = core.ResendHorizonOf(c)
 		return nil
 	}); err != nil {
 		return found, err

@@ -3,6 +3,7 @@ package group
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -104,15 +105,28 @@ type OpenPartition struct {
 
 // ReadPartitions returns the partitions whose positions the group keeps, and the shards that it knows
 // to have moved. It is linearizable.
-func (r *reader) ReadPartitions(ctx context.Context, withBinlogs bool) (partitions []OpenPartition, moved []core.Placement, err error) {
+func (r *reader) ReadPartitions(ctx context.Context) (partitions []OpenPartition, moved []core.Placement, err error) {
 	_, err = r.queryCore(ctx, connectors.Linearizable, func(c *core.Core) error {
 		for _, p := range c.Partitions() {
-			partitions = append(partitions, OpenPartition{p.Partition, p.Next, core.ResumeOf(c, &p, withBinlogs)})
+			partitions = append(partitions, OpenPartition{p.Partition, p.Next, p.Resume()})
 		}
 		moved = slices.DeleteFunc(c.Placements(), func(p core.Placement) bool { return p.Version == 0 })
 		return nil
 	})
 	return partitions, moved, err
+}
+
+// ReadBinlogPage is a linearizable [core.BinlogPageOf].
+func (r *reader) ReadBinlogPage(ctx context.Context, p core.Partition, from string) (page *core.BinlogPage, err error) {
+	_, err = r.queryCore(ctx, connectors.Linearizable, func(c *core.Core) error {
+		var isServed bool
+		page, isServed = core.BinlogPageOf(c, p, from)
+		if !isServed {
+			return errors.New("the partition was closed or moved meanwhile; run the command again")
+		}
+		return nil
+	})
+	return page, err
 }
 
 // OpenView returns the whole state at one index, for scans.

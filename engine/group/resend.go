@@ -26,6 +26,7 @@ type resender struct {
 	view    state.Reader        // has the copies of delivered records
 	pending []*operators.Record // not acknowledged, so always sent if missing
 	last    uint64              // the position of the last record that counts
+	horizon state.Time          // see [core.ResendHorizonOf]
 	moved   []state.Shard       // the shards that have changed groups, here or elsewhere
 	only    []ShardNumber       // if set, only these shards' records are sent, up to these numbers
 	resend  []string            // aliases of topics, besides those that the plan names
@@ -36,6 +37,8 @@ type OutputComparison struct {
 	Topics []connectors.ComparedOutput // with aliases for names
 	// HasNoCopies says that earlier records were delivered, and none of them could be looked for.
 	HasNoCopies bool
+	// Since is the time from which delivered records were looked for, or 0 if no earlier record was delivered.
+	Since state.Time
 	// Moved has the number of the first record to send, for each shard that has changed groups. Another group may have
 	// earlier records of the same keys.
 	Moved []ShardNumber
@@ -114,8 +117,11 @@ type missingRecord struct {
 	isFirst                 bool // no earlier record of its partition was looked for
 }
 
-// findMissing returns the records that the mirror lacks, the number of records by topic, and the first position.
-func (rs *resender) findMissing(ctx context.Context) (missing []*missingRecord, counts map[string]int64, first uint64, err error) {
+// findMissing returns the records that the mirror lacks, the number of records by topic, and
+// [OutputComparison.Since].
+func (rs *resender) findMissing(
+	ctx context.Context,
+) (missing []*missingRecord, counts map[string]int64, since state.Time, err error) {
 	mirror, err := rs.readMirror(ctx)
 	if err != nil {
 		return nil, nil, 0, err
@@ -140,20 +146,23 @@ func (rs *resender) findMissing(ctx context.Context) (missing []*missingRecord, 
 				m.isReplaced = !isPending && slices.Contains(rs.moved, state.Shard(r.Shard)) && mirror.HasNewer(out)
 			}
 		}
-		seen[partition], first = true, cmp.Or(first, r.Position)
+		if len(seen) == 0 && r.Position > 1 {
+			since = max(r.Time, rs.horizon) // a backlog is delivered long after it was decided
+		}
+		seen[partition] = true
 		counts[r.Topic]++
 		return ctx.Err()
 	})
-	return slices.DeleteFunc(missing, func(m *missingRecord) bool { return m.isReplaced }), counts, first, err
+	return slices.DeleteFunc(missing, func(m *missingRecord) bool { return m.isReplaced }), counts, since, err
 }
 
 // compareMirror returns its findings, and the positions of the records to send.
 func (rs *resender) compareMirror(ctx context.Context) (c OutputComparison, toSend map[uint64]bool, err error) {
-	missing, counts, first, err := rs.findMissing(ctx)
+	missing, counts, since, err := rs.findMissing(ctx)
 	if err != nil {
 		return c, nil, err
 	}
-	toSend = map[uint64]bool{}
+	c.Since, toSend = since, map[uint64]bool{}
 	checked := int64(0)
 	for _, alias := range slices.Sorted(maps.Keys(counts)) {
 		topic, isResent := connectors.ComparedOutput{Topic: alias, Checked: counts[alias]}, rs.describeTopic(alias).Resent
@@ -162,7 +171,7 @@ func (rs *resender) compareMirror(ctx context.Context) (c OutputComparison, toSe
 				continue
 			}
 			topic.From, topic.Until = min(cmp.Or(topic.From, m.time), m.time), max(topic.Until, m.time)
-			topic.IsUnchecked = topic.IsUnchecked || m.isFirst && !m.isPending && first > 1
+			topic.IsUnchecked = topic.IsUnchecked || m.isFirst && !m.isPending && since > 0
 			if isResent || m.isPending {
 				toSend[m.position] = rs.isSelected(m)
 				topic.Resent++

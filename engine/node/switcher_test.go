@@ -55,9 +55,28 @@ func produceIdentical(t *testing.T, broker string, at time.Time, perPartition in
 
 // startMirror returns another Kafka cluster with copies of a broker's topics. limit says how many records of a
 // partition are copied. The first record of the input is left out, as if it had expired, so the offsets are lower.
-func startMirror(t *testing.T, from string, groups int, limit func(topic string, partition int32) int) *embedded.Broker {
+func startMirror(t *testing.T, from string, groups int, limit copyLimit) *embedded.Broker {
+	return startMirrorAs(t, "standby", from, groups, limit)
+}
+
+type copyLimit func(topic string, partition int32) int
+
+func copyAll(string, int32) int { return math.MaxInt }
+
+// copyTotals returns a limit that only holds back the topic of the totals.
+func copyTotals(count int) copyLimit {
+	return func(topic string, _ int32) int {
+		if topic == "t.totals" {
+			return count
+		}
+		return math.MaxInt
+	}
+}
+
+func startMirrorAs(t *testing.T, cluster, from string, groups int, limit copyLimit) *embedded.Broker {
 	progress := kafka.SharedProgressTopic("test")
-	cfg := embedded.Config{ClusterID: "standby", Topics: []embedded.Topic{{Name: progress, Partitions: int32(groups), Compacted: true}}}
+	cfg := embedded.Config{ClusterID: cluster}
+	cfg.Topics = []embedded.Topic{{Name: progress, Partitions: int32(groups), Compacted: true}}
 	for _, name := range allTopics {
 		cfg.Topics = append(cfg.Topics, embedded.Topic{Name: name, Partitions: partitions})
 	}
@@ -96,12 +115,22 @@ func (r *rig) stopAll() {
 	}
 }
 
+// connectTo gives a node a broker, to which it delivers as its configuration says.
+func connectTo(cfg *Config, broker string) {
+	brokers := kafka.Config{Brokers: []string{broker}, Delivery: kafka.Delivery(cfg.Delivery)}
+	cfg.NewFetcher = func() (connectors.Fetcher, error) { return kafka.NewFetcher(brokers) }
+	cfg.NewSink = func(o SinkOptions) (connectors.Sink, error) {
+		own := brokers
+		own.Cluster, own.Origin, own.Incarnation = o.Cluster, o.Origin, o.Incarnation
+		return kafka.NewSink(own, o.Group, o.Groups)
+	}
+}
+
 // restartOn starts the stopped nodes with other brokers.
 func (r *rig) restartOn(broker *embedded.Broker) {
 	r.broker = broker
 	for i := range r.cfgs {
-		other := newConfig(r.t, "", broker.Addr())
-		r.cfgs[i].NewFetcher, r.cfgs[i].NewSink = other.NewFetcher, other.NewSink
+		connectTo(&r.cfgs[i], broker.Addr())
 	}
 	r.startAll()
 }
@@ -200,7 +229,8 @@ func TestSwitchToALaggingMirror(t *testing.T) {
 					t.Fatalf("record %d of the mirror is %s; want the totals in order", i+1, value)
 				}
 			}
-			if again, err := r.nodes[1].switchKafka(connectors.SwitchRequest{}); err != nil || len(again.Groups)+len(again.Inputs) > 0 {
+			again, err := r.nodes[1].switchKafka(connectors.SwitchRequest{})
+			if err != nil || len(again.Groups)+len(again.Inputs) > 0 {
 				t.Errorf("second switch = %+v, %v; want nothing to do", again, err)
 			}
 			r.stopAll()
@@ -293,7 +323,7 @@ func TestSwitchOfPartitionsWithoutABookmark(t *testing.T) {
 	})
 	r.stopAll()
 	produce(t, old, lines(9, 15)...)
-	r.restartOn(startMirror(t, old, 1, func(string, int32) int { return math.MaxInt }))
+	r.restartOn(startMirror(t, old, 1, copyAll))
 	report, err := r.nodes[0].switchKafka(connectors.SwitchRequest{})
 	if err != nil || report.Inputs[0].Method != connectors.ResumeByTime {
 		t.Fatalf("switch = %+v, %v; want the offsets found by time", report, err)

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -22,19 +23,52 @@ func TestMirrorFailover(t *testing.T) {
 			lag := f.killKafka()
 			lag.expectEveryCase(f.t)
 			return lag
-		})
+		}, (*failover).switchAtOnce)
 	})
-	t.Run("sudden", func(t *testing.T) { testFailover(t, (*failover).killKafka) })
+	t.Run("sudden", func(t *testing.T) { testFailover(t, (*failover).killKafka, (*failover).switchAtOnce) })
+	t.Run("interrupted", func(t *testing.T) { testFailover(t, (*failover).killKafka, (*failover).switchAcrossKill) })
 }
 
-func testFailover(t *testing.T, loseKafka func(*failover) mirrorLag) {
+// switchCommand runs the command after its dry run, and returns the report that producers go by.
+type switchCommand func(f *failover, dryRun string) (report string)
+
+func (f *failover) switchAtOnce(string) string { return f.cluster.run("cluster", "switch-kafka") }
+
+// switchAcrossKill kills all nodes as soon as one group has switched, and then runs the command on another node.
+func (f *failover) switchAcrossKill(dryRun string) string {
+	c := f.cluster
+	var command sync.WaitGroup
+	first := c.nodes[0].Node
+	command.Go(func() {
+		code, out := first.RunCommand("cluster", "switch-kafka")
+		f.t.Logf("the first command ended with exit code %d:\n%.300s", code, out)
+	})
+	process.WaitUntil(f.t, process.Timeout, "a group that has switched", func() bool {
+		return slices.ContainsFunc(c.nodes, func(n *node) bool { return strings.Contains(n.Output(), "delivery switched") })
+	})
+	for _, n := range c.nodes {
+		n.Kill()
+	}
+	command.Wait()
+	for _, n := range c.nodes {
+		c.start(n)
+	}
+	process.WaitUntil(f.t, process.Timeout, "the end of the switch", func() bool {
+		code, out := c.nodes[1].RunCommand("cluster", "switch-kafka")
+		f.t.Logf("the repeated command ended with exit code %d:\n%s", code, unreadPartitions.ReplaceAllString(out, ""))
+		return code == 0
+	})
+	return dryRun
+}
+
+func testFailover(t *testing.T, loseKafka func(*failover) mirrorLag, command switchCommand) {
 	runWithOneAndThreeGroups(t, func(t *testing.T, groups int) {
 		t.Parallel()
 		requireMirrorMaker(t)
 		runOnHosts(t, func(network *hosts.Network) {
 			f := startFailover(t, network, groups)
 			lag := loseKafka(f)
-			f.moveProducers(f.switchNodes(), lag)
+			f.moveProducers(f.switchNodes(command), lag)
 			original := f.readLostAllocations()
 			f.expectReceiptsBookedOnce()
 			f.expectCompleteAllocations(original)
@@ -62,7 +96,7 @@ func (f *failover) killKafka() mirrorLag {
 }
 
 // switchNodes takes the manual's steps for the nodes, and returns the command's report.
-func (f *failover) switchNodes() (report string) {
+func (f *failover) switchNodes(command switchCommand) (report string) {
 	c, began := f.cluster, time.Now()
 	c.kafka = f.standby
 	for _, n := range c.nodes {
@@ -77,11 +111,11 @@ func (f *failover) switchNodes() (report string) {
 	})
 	advised := time.Since(began)
 	allocations := len(f.standby.readTopic(allocationsTopic))
-	c.run("cluster", "switch-kafka", "--dry-run")
+	dryRun := c.run("cluster", "switch-kafka", "--dry-run")
 	if got := len(f.standby.readTopic(allocationsTopic)); got != allocations {
 		f.t.Errorf("allocations on the standby after the dry run = %d; want %d, as before", got, allocations)
 	}
-	report = c.run("cluster", "switch-kafka")
+	report = command(f, dryRun)
 	switched := time.Since(began)
 	c.awaitReady()
 	c.awaitSettled()

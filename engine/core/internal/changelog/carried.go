@@ -5,12 +5,12 @@ import (
 	"anabranch.dev/state"
 )
 
-// CarriedRun is a partition's current run on its way to the partition's mirror, which may be read by another group.
-type CarriedRun struct {
+// RunPage is a part of a partition's current run on its way to the partition's mirror, which may be read by another
+// group.
+type RunPage struct {
 	Run   run           `v:"run"`
 	Marks []carriedMark `v:"marks"`
-	// IsTooLong says that the run was left behind. A repeated change in its remainder would count as a duplicate.
-	IsTooLong bool `v:"too_long"`
+	Next  string        `v:"next"` // where the next page begins, or empty on the last page
 }
 
 type carriedMark struct {
@@ -18,38 +18,32 @@ type carriedMark struct {
 	Mark mark   `v:"mark"`
 }
 
-// maxCarriedMarks keeps a run within one log entry. It is enough for 2,000 changes.
-const maxCarriedMarks = 6000
+// marksPerPage keeps the log entry of a page small.
+const marksPerPage = 1000
 
-// ExportRun returns nil if the partition has no run.
-func ExportRun(partition state.Cell) *CarriedRun {
+// ExportRun returns the first page, or the one that begins at [RunPage.Next]. It returns nil if the partition has no
+// run.
+func ExportRun(partition state.Cell, from string) *RunPage {
 	stored, ok := partition.Get(TabRun, "").(*run)
 	if !ok {
 		return nil
 	}
-	carried := &CarriedRun{Run: *stored}
-	partition.Scan(TabMark, operators.RowNumber(stored.Number), "", func(key string, m state.Visitable) bool {
-		carried.Marks = append(carried.Marks, carriedMark{key, *m.(*mark)})
-		return len(carried.Marks) <= maxCarriedMarks
+	page := &RunPage{Run: *stored}
+	partition.Scan(TabMark, operators.RowNumber(stored.Number), from, func(key string, m state.Visitable) bool {
+		if len(page.Marks) == marksPerPage {
+			page.Next = key
+			return false
+		}
+		page.Marks = append(page.Marks, carriedMark{key, *m.(*mark)})
+		return true
 	})
-	if len(carried.Marks) > maxCarriedMarks {
-		return &CarriedRun{IsTooLong: true}
-	}
-	return carried
+	return page
 }
 
-// ImportRun has a partition continue a run, which may be nil.
-func ImportRun(partition state.Cell, carried *CarriedRun) {
-	if carried == nil || carried.IsTooLong {
-		return
+// ImportRun stores a page. A partition that has all pages continues the run.
+func ImportRun(partition state.Cell, page *RunPage) {
+	for _, m := range page.Marks {
+		partition.Set(TabMark, m.Key, new(m.Mark), 0)
 	}
-	t := tracker{run: carried.Run, cell: partition}
-	t.storeMarks(carried.Marks)
-	t.storeRun()
-}
-
-func (t *tracker) storeMarks(marks []carriedMark) {
-	for _, m := range marks {
-		t.cell.Set(TabMark, m.Key, new(m.Mark), 0)
-	}
+	partition.Set(TabRun, "", new(page.Run), 0)
 }

@@ -36,7 +36,7 @@ func TestMirrorContinuesTheRun(t *testing.T) {
 	for n, want := range []uint64{0, 0, 1, 1} {
 		if n == 2 {
 			mirror := openPartition()
-			changelog.ImportRun(mirror, changelog.ExportRun(cell))
+			changelog.ImportRun(mirror, changelog.ExportRun(cell, ""))
 			cell = mirror
 		}
 		before, after := uint64(3+n%2), uint64(4-n%2)

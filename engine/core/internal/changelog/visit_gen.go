@@ -8,19 +8,19 @@ import (
 	statecodec "anabranch.dev/state/codec"
 )
 
-func (x *CarriedRun) Visit(v state.Visitor) {
+func (x *RunPage) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).Struct(e, &x.Run).Structs(e, len(x.Marks), func(i int) state.Visitable { return &x.Marks[i] }).Bool(x.IsTooLong))
+		e.End(e.Fields(3).Struct(e, &x.Run).Structs(e, len(x.Marks), func(i int) state.Visitable { return &x.Marks[i] }).String(x.Next))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "run", &x.Run)
 		state.VisitStructs(v, "marks", &x.Marks)
-		d.Fields(1).Bool(&x.IsTooLong)
+		d.Fields(1).String(&x.Next)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(11).AddStruct(true, &x.Run).AddStructs(len(x.Marks), func(i int) state.Visitable { return &x.Marks[i] })
+		b.Add(15+len(x.Next)).AddStruct(true, &x.Run).AddStructs(len(x.Marks), func(i int) state.Visitable { return &x.Marks[i] })
 	} else {
 		state.VisitStruct(v, "run", &x.Run)
 		state.VisitStructs(v, "marks", &x.Marks)
-		v.Bool("too_long", &x.IsTooLong)
+		v.String("next", &x.Next)
 	}
 }
 

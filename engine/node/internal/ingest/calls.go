@@ -12,6 +12,7 @@ const (
 	callKafkaCluster = "kafka_cluster"
 	callSwitchOutput = "switch_output"
 	callResumeInputs = "resume_inputs"
+	callReadBinlog   = "read_binlog"
 
 	// Only a cluster in which some node lacks some group makes this one.
 	callSummary = "summary"
@@ -29,5 +30,6 @@ func Handlers(tp *Topics, sm *Summaries, op *OpenPartitions, te *TopicEditor, sw
 		callKafkaCluster: rpc.NewHandler(sw.serveCluster),
 		callSwitchOutput: rpc.NewHandler(sw.outputs.serveOutput),
 		callResumeInputs: rpc.NewHandler(rpc.WithEmptyAnswer(sw.inputs.serveResume)),
+		callReadBinlog:   rpc.NewHandler(sw.inputs.serveBinlog),
 	}
 }

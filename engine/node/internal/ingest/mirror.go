@@ -9,6 +9,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/node/internal/config"
+	"anabranch.dev/internal/lib/wait"
 	"anabranch.dev/state"
 )
 
@@ -41,6 +42,9 @@ func (t *mirrorTopic) partitionID(n int32) connectors.PartitionID {
 
 // describeTopics returns the topics that exist, by name. It fails if a partition has no leader.
 func (m *mirrorReader) describeTopics(ctx context.Context, names []string) (map[string]*mirrorTopic, error) {
+	if len(names) == 0 { // Kafka would describe all topics
+		return nil, nil
+	}
 	infos, err := m.fetcher.Describe(ctx, names)
 	if err != nil {
 		return nil, err
@@ -59,6 +63,22 @@ func (m *mirrorReader) describeTopics(ctx context.Context, names []string) (map[
 		topics[info.Name] = &mirrorTopic{info, ends}
 	}
 	return topics, nil
+}
+
+// watchGrowth waits for a period, and reports whether any of the topics has grown meanwhile.
+func (m *mirrorReader) watchGrowth(ctx context.Context, names []string, period time.Duration) (bool, error) {
+	before, err := m.describeTopics(ctx, names)
+	if err != nil {
+		return false, err
+	}
+	if !wait.Sleep(ctx, period) {
+		return false, ctx.Err()
+	}
+	after, err := m.describeTopics(ctx, names)
+	if err != nil {
+		return false, err
+	}
+	return !maps.EqualFunc(before, after, func(a, b *mirrorTopic) bool { return maps.Equal(a.ends, b.ends) }), nil
 }
 
 // findOffset returns a partition's first offset whose timestamp is at least a time, or else its end.
@@ -136,7 +156,9 @@ const firstTailOffsets = 1000
 
 // readLastTimes returns the latest timestamp at the end of each partition that has a record. It ignores timestamps in
 // the future.
-func (m *mirrorReader) readLastTimes(ctx context.Context, topics map[string]*mirrorTopic) (map[connectors.PartitionID]state.Time, error) {
+func (m *mirrorReader) readLastTimes(
+	ctx context.Context, topics map[string]*mirrorTopic,
+) (map[connectors.PartitionID]state.Time, error) {
 	times, now := map[connectors.PartitionID]state.Time{}, state.TimeOf(m.cfg.WallClock())
 	for done, length := int64(0), int64(firstTailOffsets); ; done, length = length, 8*length {
 		scans := map[connectors.PartitionID]*partitionScan{}
@@ -169,10 +191,8 @@ func hasOldRecords(ctx context.Context, f connectors.Fetcher, topic string, old 
 	if _, canSearch := f.(connectors.OffsetFinder); !canSearch || old.Next == 0 {
 		return false, nil
 	}
-	latest, n := old.Resume.Bookmark.Latest, int32(old.Partition.Partition)
-	if old.Resume.Bookmark.Records == 0 {
-		latest = cmp.Or(old.Resume.ReadAt, old.Resume.High)
-	}
+	// The event clock is too rough to resume by, but good enough to suspect a mirror.
+	latest, n := cmp.Or(old.Resume.LatestApplied(), old.Resume.High), int32(old.Partition.Partition)
 	ctx, cancel := context.WithTimeout(ctx, describeTimeout)
 	defer cancel()
 	// In this order, a record that is written between the two requests does not count as old.

@@ -76,14 +76,14 @@ var errMovedMeanwhile = errors.New("a shard is moving")
 func (op *OpenPartitions) fetchAll(ctx context.Context) (*openSet, error) {
 	ctx, cancel := context.WithTimeout(ctx, openedTimeout)
 	defer cancel()
-	return op.askGroups(ctx, false)
+	return op.askGroups(ctx)
 }
 
-func (op *OpenPartitions) askGroups(ctx context.Context, withBinlogs bool) (*openSet, error) {
+func (op *OpenPartitions) askGroups(ctx context.Context) (*openSet, error) {
 	open := &openSet{topics: map[string][]string{}, hasPartitions: op.replicas.HighestLevel() >= feature.KafkaFailover}
 	var moved []replica.ShardPlace
 	for id := range op.cfg.Groups {
-		q := &openedRequest{Group: uint64(id), WithBinlogs: withBinlogs}
+		q := &rpc.GroupRequest{Group: uint64(id)}
 		a, err := rpc.RouteToGroup(ctx, op.router, id, callOpened, rpc.Idempotent, q, op.serveOpened)
 		if err != nil {
 			return nil, fmt.Errorf("what group %d reads is not known: %w", id, err)
@@ -105,10 +105,10 @@ func (op *OpenPartitions) askGroups(ctx context.Context, withBinlogs bool) (*ope
 	return open, nil
 }
 
-// awaitAll is fetchAll for a command. It waits out an election, and brings all that a successor takes over.
+// awaitAll is fetchAll for a command. It waits out an election.
 func (op *OpenPartitions) awaitAll(ctx context.Context) (*openSet, error) {
 	for began := time.Now(); ; {
-		open, err := op.askGroups(ctx, true)
+		open, err := op.askGroups(ctx)
 		if err == nil || time.Since(began) > rpc.LeaderTimeout || !wait.Sleep(ctx, kafkaRetryEvery) {
 			return open, err
 		}
@@ -118,7 +118,8 @@ func (op *OpenPartitions) awaitAll(ctx context.Context) (*openSet, error) {
 // fetchIDShift asks only the group that reads a partition.
 func (op *OpenPartitions) fetchIDShift(ctx context.Context, p core.Partition) (int64, error) {
 	id := op.placements.GroupOf(core.PartitionShard(p, op.cfg.Plan, op.placements.Sharding()))
-	a, err := rpc.RouteToGroup(ctx, op.router, id, callOpened, rpc.Idempotent, &openedRequest{Group: uint64(id)}, op.serveOpened)
+	q := &rpc.GroupRequest{Group: uint64(id)}
+	a, err := rpc.RouteToGroup(ctx, op.router, id, callOpened, rpc.Idempotent, q, op.serveOpened)
 	if err != nil {
 		return 0, err
 	}
@@ -128,10 +129,10 @@ func (op *OpenPartitions) fetchIDShift(ctx context.Context, p core.Partition) (i
 	return 0, nil
 }
 
-func (op *OpenPartitions) serveOpened(ctx context.Context, q *openedRequest) (*openedAnswer, error) {
+func (op *OpenPartitions) serveOpened(ctx context.Context, q *rpc.GroupRequest) (*openedAnswer, error) {
 	a := &openedAnswer{}
 	return a, op.replicas.WithLeader(int(q.Group), func(g *group.Group) error {
-		partitions, moved, err := g.ReadPartitions(ctx, q.WithBinlogs)
+		partitions, moved, err := g.ReadPartitions(ctx)
 		if err != nil {
 			return err
 		}
@@ -146,12 +147,6 @@ func (op *OpenPartitions) serveOpened(ctx context.Context, q *openedRequest) (*o
 		}
 		return nil
 	})
-}
-
-// openedRequest begins as an [rpc.GroupRequest], which released builds send.
-type openedRequest struct {
-	Group       uint64 `v:"group"`
-	WithBinlogs bool   `v:"with_binlogs" since:"feature.KafkaFailover"`
 }
 
 // openedAnswer lists a group's open topics, and the shards that it knows to have moved.

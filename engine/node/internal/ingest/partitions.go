@@ -65,7 +65,9 @@ func (in *Inputs) fetchClusterView(ctx context.Context) (view *clusterView, err 
 
 // examineReplacement looks at a topic that is open under another id than that of info. With an outdated info, the new
 // partitions would seem to be the replaced ones.
-func (v *clusterView) examineReplacement(ctx context.Context, f connectors.Fetcher, alias string, info *connectors.TopicInfo, onGap string) error {
+func (v *clusterView) examineReplacement(
+	ctx context.Context, f connectors.Fetcher, alias string, info *connectors.TopicInfo, onGap string,
+) error {
 	ctx, cancel := context.WithTimeout(ctx, describeTimeout)
 	defer cancel()
 	current, err := f.Describe(ctx, []string{info.Name})

@@ -15,7 +15,6 @@ import (
 	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/node/internal/rpc"
 	"anabranch.dev/internal/lib/feature"
-	"anabranch.dev/internal/lib/wait"
 )
 
 // Switcher moves the cluster to a mirror of its Kafka, on command. It first plans everything, then has the groups'
@@ -45,7 +44,9 @@ type switchJob struct {
 }
 
 // NewSwitcher returns the switcher of a node. Nothing runs before [Switcher.Run].
-func NewSwitcher(cfg *config.Config, dir *datadir.Directory, transport *rpc.Transport, inputs *InputMover, outputs *OutputMover) *Switcher {
+func NewSwitcher(
+	cfg *config.Config, dir *datadir.Directory, transport *rpc.Transport, inputs *InputMover, outputs *OutputMover,
+) *Switcher {
 	return &Switcher{cfg: cfg, dir: dir, transport: transport, inputs: inputs, outputs: outputs, queue: make(chan *switchJob, 1)}
 }
 
@@ -53,7 +54,7 @@ const (
 	switchTimeout = time.Hour
 	// switchPatience is how long one request waits for the job.
 	switchPatience = 5 * time.Second
-	// mirrorSilence is how long the output topics must not grow for the mirror to count as stopped.
+	// mirrorSilence is how long a mirror must copy nothing to count as stopped.
 	mirrorSilence = 2 * time.Second
 )
 
@@ -131,7 +132,8 @@ func (sw *Switcher) runSwitch(ctx context.Context, q *connectors.SwitchRequest) 
 		return report, err
 	}
 	report.Groups = outputs.groups
-	switch isWritten, err := sw.isMirrorRunning(ctx, m, outputs); {
+	inputs, isWritten, err := sw.planInputs(ctx, m, outputs, q.Starts)
+	switch {
 	case err != nil:
 		return report, err
 	case isWritten && !q.DryRun:
@@ -139,20 +141,19 @@ func (sw *Switcher) runSwitch(ctx context.Context, q *connectors.SwitchRequest) 
 	case isWritten:
 		report.Warnings = append(report.Warnings, errMirrorRuns.Error())
 	}
-	inputs, err := sw.inputs.planSwitch(ctx, m, q.Starts) // only a stopped mirror has its final ends
-	if err != nil {
-		return report, err
-	}
 	report.Inputs, report.Warnings = inputs.inputs, append(report.Warnings, inputs.warnings...)
 	if len(inputs.inputs) > 0 && len(outputs.groups) == 0 {
 		report.Warnings = append(report.Warnings, "all groups already deliver to this Kafka, so no output was compared or resent")
 	}
-	if report.Outputs, err = sw.outputs.switchGroups(ctx, outputs, q.DryRun, inputs.hasMoves); err != nil {
+	answers, err := sw.outputs.switchGroups(ctx, outputs, q.DryRun, inputs.hasMoves)
+	if err != nil {
 		return report, err
 	}
+	report.Outputs = sw.outputs.sumAnswers(outputs, answers)
+	report.Warnings = append(report.Warnings, outputs.describeOlderGaps(answers, report.Outputs)...)
 	if !q.DryRun {
 		sw.logInputs(report.Inputs)
-		if err := sw.inputs.applyControls(ctx, inputs.controls); err != nil {
+		if err := sw.inputs.applyPlan(ctx, inputs); err != nil {
 			return report, err
 		}
 	}
@@ -173,27 +174,32 @@ func (sw *Switcher) logInputs(inputs []connectors.ResumedInput) {
 	}
 }
 
-var errMirrorRuns = errors.New("records are still being written to the output topics: stop the mirror first, " +
+var errMirrorRuns = errors.New("records are still being copied to this Kafka cluster: stop the mirror first, " +
 	"because it could copy records that were resent or already applied")
 
-// isMirrorRunning watches the output topics. It can tell only while no group delivers to them.
-func (sw *Switcher) isMirrorRunning(ctx context.Context, m *mirrorReader, plan *outputPlan) (bool, error) {
-	if len(plan.groups) < sw.cfg.Groups {
-		return false, nil
-	}
-	names := slices.Collect(maps.Keys(plan.topics))
-	before, err := m.describeTopics(ctx, names) // the plan may have waited for transaction markers
+// planInputs also reports whether the mirror is still running. It is if applied records still arrive in an input
+// topic, or if an output topic grows although no group delivers to it.
+func (sw *Switcher) planInputs(
+	ctx context.Context, m *mirrorReader, outputs *outputPlan, starts map[string]string,
+) (plan *inputPlan, isWritten bool, err error) {
+	first, err := sw.inputs.planSwitch(ctx, m, starts)
 	if err != nil {
-		return false, err
+		return nil, false, err
 	}
-	if !wait.Sleep(ctx, mirrorSilence) {
-		return false, ctx.Err()
+	var watched []string
+	if len(outputs.groups) == sw.cfg.Groups {
+		watched = slices.Collect(maps.Keys(outputs.topics))
 	}
-	now, err := m.describeTopics(ctx, names)
-	if err != nil {
-		return false, err
+	if len(watched) == 0 && !first.hasOpenEnds() {
+		return first, false, nil
 	}
-	return !maps.EqualFunc(before, now, func(a, b *mirrorTopic) bool { return maps.Equal(a.ends, b.ends) }), nil
+	if isWritten, err = m.watchGrowth(ctx, watched, mirrorSilence); err != nil {
+		return nil, false, err
+	}
+	if plan, err = sw.inputs.planSwitch(ctx, m, starts); err != nil {
+		return nil, false, err
+	}
+	return plan, isWritten || !plan.hasSameOffsets(first), nil
 }
 
 // compareClusters returns the id of the Kafka cluster that all nodes reach. A node that still reads the old cluster

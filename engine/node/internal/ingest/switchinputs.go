@@ -85,7 +85,8 @@ func (s *inputSurvey) checkTopics(names []string) error {
 // inputPlan is where the replaced partitions continue in a mirror.
 type inputPlan struct {
 	inputs   []connectors.ResumedInput
-	controls []core.Control // one for each of inputs
+	controls []core.Control   // one for each of inputs
+	replaced []core.Partition // likewise
 	warnings []string
 	hasMoves bool
 }
@@ -150,13 +151,39 @@ func (im *InputMover) planSwitch(ctx context.Context, m *mirrorReader, starts ma
 			plan.warnings = append(plan.warnings, fmt.Sprintf("%s partition %d is empty in the mirror, and it is not known "+
 				"up to which time its records were applied", p.id.Topic, p.id.Partition))
 		}
-		if run := p.old.Resume.Binlog; run != nil && run.IsTooLong {
-			plan.warnings = append(plan.warnings, fmt.Sprintf("%s partition %d was last read within a very large MySQL "+
-				"transaction; if its remainder repeats a change exactly, that counts as a duplicate", p.id.Topic, p.id.Partition))
-		}
 		plan.inputs, plan.controls = append(plan.inputs, p.input), append(plan.controls, p.makeControl())
+		plan.replaced = append(plan.replaced, p.old.Partition)
 	}
 	return plan, errors.Join(faults...)
+}
+
+// hasOpenEnds reports whether the mirror may lack applied records of some partition.
+func (plan *inputPlan) hasOpenEnds() bool {
+	return slices.ContainsFunc(plan.inputs, func(in connectors.ResumedInput) bool {
+		return in.Method == connectors.ResumeBehind || in.Method == connectors.ResumeByTime
+	})
+}
+
+// hasSameOffsets reports whether two plans have found the same places. Records that producers write to the mirror
+// directly change none of those.
+func (plan *inputPlan) hasSameOffsets(other *inputPlan) bool {
+	return slices.EqualFunc(plan.inputs, other.inputs, func(a, b connectors.ResumedInput) bool {
+		return a.Offset == b.Offset || a.Method == connectors.ResumeGiven || a.Method == connectors.ResumeUnread
+	})
+}
+
+// applyPlan opens the successors of the replaced partitions.
+func (im *InputMover) applyPlan(ctx context.Context, plan *inputPlan) error {
+	for i, old := range plan.replaced {
+		if err := im.copyBinlogRun(ctx, old, *plan.controls[i].Partition); err != nil {
+			return err
+		}
+	}
+	return im.applyControls(ctx, plan.controls)
+}
+
+func (im *InputMover) findGroup(p core.Partition) int {
+	return im.placements.GroupOf(core.PartitionShard(p, im.cfg.Plan, im.placements.Sharding()))
 }
 
 // placing is the search for the offset of one partition in a mirror.
@@ -200,7 +227,9 @@ func beginPlacing(ctx context.Context, m *mirrorReader, t *mirrorTopic, old open
 }
 
 // findGivenOffset returns the offset that a start stands for. A list of offsets may leave a partition out.
-func findGivenOffset(ctx context.Context, m *mirrorReader, t *mirrorTopic, n int32, text string) (offset int64, isGiven bool, err error) {
+func findGivenOffset(
+	ctx context.Context, m *mirrorReader, t *mirrorTopic, n int32, text string,
+) (offset int64, isGiven bool, err error) {
 	start, err := connectors.ParseStart(text)
 	offset, isListed := start.Offsets[n]
 	switch {
@@ -265,7 +294,8 @@ func (im *InputMover) AcceptGaps(ctx context.Context, topics []string, dryRun bo
 			p, first := core.Partition{Topic: t.alias, TopicID: topic.TopicID, Partition: int64(n)}, topic.Starts[n]
 			switch open := s.findPartition(p); {
 			case open != nil && open.Next < first:
-				gaps = append(gaps, connectors.Gap{Topic: t.Name, Partition: n, Reason: leader.GapRetention, From: open.Next, Resume: first})
+				gaps = append(gaps, connectors.Gap{Topic: t.Name, Partition: n, Reason: leader.GapRetention,
+					From: open.Next, Resume: first})
 				controls = append(controls,
 					core.Control{Kind: core.ControlGap, Partition: &p, From: open.Next, To: first, Reason: leader.GapRetention})
 			case open == nil && len(replaced) > 0:
@@ -290,7 +320,9 @@ func (im *InputMover) AcceptGaps(ctx context.Context, topics []string, dryRun bo
 	return gaps, im.applyControls(ctx, controls)
 }
 
-func describeRecreation(ctx context.Context, m *mirrorReader, t *mirrorTopic, n int32, replaced []openPartition) (gap connectors.Gap, err error) {
+func describeRecreation(
+	ctx context.Context, m *mirrorReader, t *mirrorTopic, n int32, replaced []openPartition,
+) (gap connectors.Gap, err error) {
 	gap = connectors.Gap{Topic: t.Name, Partition: n, Reason: leader.GapRecreated, Resume: t.Starts[n]}
 	for _, old := range replaced {
 		if old.Partition.Partition == int64(n) {
@@ -309,7 +341,7 @@ const closeTimeout = 8 * time.Second
 func (im *InputMover) applyControls(ctx context.Context, controls []core.Control) error {
 	byGroup := make([][]core.Control, im.cfg.Groups)
 	for _, c := range controls {
-		id := im.placements.GroupOf(core.PartitionShard(*c.Partition, im.cfg.Plan, im.placements.Sharding()))
+		id := im.findGroup(*c.Partition)
 		byGroup[id] = append(byGroup[id], c)
 	}
 	for id, own := range byGroup {
@@ -350,8 +382,9 @@ func (im *InputMover) sendControls(ctx context.Context, id int, controls []core.
 func (im *InputMover) serveResume(ctx context.Context, q *resumeRequest) error {
 	return im.replicas.WithLeader(int(q.Group), func(g *group.Group) error {
 		defer im.inputs.reassignPartitions()
+		kinds := []string{core.ControlOpen, core.ControlGap, core.ControlBinlog}
 		for _, c := range q.Controls {
-			if c.Kind != core.ControlOpen && c.Kind != core.ControlGap || c.Partition == nil {
+			if !slices.Contains(kinds, c.Kind) || c.Partition == nil {
 				return fmt.Errorf("control %q does not resume an input", c.Kind)
 			}
 			reply, err := g.SubmitControl(ctx, c)
@@ -361,7 +394,7 @@ func (im *InputMover) serveResume(ctx context.Context, q *resumeRequest) error {
 			case reply.Code == "gap_elsewhere": // the partition has passed the gap
 			case reply.Outcome != core.OutcomeApplied:
 				return fmt.Errorf("partition %s was not resumed: %s; run the command again", c.Partition, reply.Code)
-			default:
+			case c.Kind != core.ControlBinlog:
 				im.cfg.Log.Info("input resumed by command", "group", q.Group, "topic", kafkaName(im.cfg, c.Partition.Topic),
 					"partition", c.Partition.Partition, "offset", max(c.From, c.To), "reason", cmp.Or(c.Reason, "mirror"))
 			}

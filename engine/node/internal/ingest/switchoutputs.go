@@ -8,6 +8,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/group"
@@ -78,20 +79,21 @@ func (om *OutputMover) planSwitch(ctx context.Context, m *mirrorReader, resend [
 }
 
 // switchGroups returns what the mirror lacked before anything was resent.
-func (om *OutputMover) switchGroups(ctx context.Context, plan *outputPlan, dryRun, hasMoves bool) ([]connectors.ComparedOutput, error) {
+func (om *OutputMover) switchGroups(
+	ctx context.Context, plan *outputPlan, dryRun, hasMoves bool,
+) ([]*outputAnswer, error) {
 	if !dryRun && !hasMoves {
-		answers, err := om.callGroups(ctx, plan, stepSwitch)
-		return om.sumAnswers(plan, answers), err
+		return om.callGroups(ctx, plan, stepSwitch)
 	}
 	first, err := om.callGroups(ctx, plan, stepCompare)
 	if err != nil || dryRun {
-		return om.sumAnswers(plan, first), err
+		return first, err
 	}
 	if err := om.resendMovedShards(ctx, plan, first); err != nil {
 		return nil, err
 	}
 	_, err = om.callGroups(ctx, plan, stepSwitch)
-	return om.sumAnswers(plan, first), err
+	return first, err
 }
 
 // maxMoveRounds is far more than the moves of one shard within a mirror's lag.
@@ -162,7 +164,9 @@ func (om *OutputMover) sumAnswers(plan *outputPlan, answers []*outputAnswer) (li
 		for _, a := range answers {
 			for _, part := range a.Topics {
 				if part.Topic == t.Alias {
-					sum.Checked, sum.Resent, sum.Missing = sum.Checked+part.Checked, sum.Resent+part.Resent, sum.Missing+part.Missing
+					sum.Checked += part.Checked
+					sum.Resent += part.Resent
+					sum.Missing += part.Missing
 					sum.From, sum.Until = earlierTime(sum.From, part.From), max(sum.Until, part.Until)
 					sum.IsUnchecked = sum.IsUnchecked || part.IsUnchecked
 				}
@@ -177,6 +181,33 @@ func (om *OutputMover) sumAnswers(plan *outputPlan, answers []*outputAnswer) (li
 		}
 	}
 	return list
+}
+
+// describeOlderGaps warns about the topics with a partition whose mirrored records end before the copies begin. Such a
+// partition may have been quiet, or its mirror may have stalled. Topics that have their own warning are left out.
+func (plan *outputPlan) describeOlderGaps(answers []*outputAnswer, compared []connectors.ComparedOutput) []string {
+	var since state.Time
+	for _, a := range answers {
+		since = max(since, a.Since)
+	}
+	var names []string
+	for name, t := range plan.topics {
+		isQuiet := false
+		for n := range t.Partitions {
+			// Kafka's timestamps are whole milliseconds.
+			isQuiet = isQuiet || plan.lastTimes[t.partitionID(n)] < since-since%state.Millisecond
+		}
+		hasWarning := func(c connectors.ComparedOutput) bool { return c.Topic == name && c.IsUnchecked }
+		if isQuiet && !slices.ContainsFunc(compared, hasWarning) {
+			names = append(names, name)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	slices.Sort(names)
+	return []string{fmt.Sprintf("records that were delivered before %s could not be compared; "+
+		"if the mirror lagged that far, these topics may lack some: %s", since, strings.Join(names, ", "))}
 }
 
 // earlierTime returns the earlier of two times, where 0 means none.
@@ -201,7 +232,7 @@ func (om *OutputMover) serveOutput(ctx context.Context, q *outputRequest) (*outp
 			wanted.Only = append(wanted.Only, group.ShardNumber(s))
 		}
 		found, err := g.SwitchOutput(ctx, wanted)
-		a.HasNoCopies = found.HasNoCopies
+		a.HasNoCopies, a.Since = found.HasNoCopies, found.Since
 		for _, s := range found.Moved {
 			a.Moved = append(a.Moved, shardNumber(s))
 		}
@@ -229,6 +260,7 @@ type shardNumber struct {
 type outputAnswer struct {
 	IsNeeded    bool            `v:"needed"`
 	HasNoCopies bool            `v:"no_copies"`
+	Since       state.Time      `v:"since"`
 	Moved       []shardNumber   `v:"moved"`
 	Topics      []comparedTopic `v:"topics"`
 }

@@ -8,30 +8,6 @@ import (
 	statecodec "anabranch.dev/state/codec"
 )
 
-func (x *openedRequest) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Uint(x.Group))
-		if e.Level() >= feature.KafkaFailover {
-			e.End(e.Fields(1).Bool(x.WithBinlogs))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Uint(&x.Group)
-		if d.Level() >= feature.KafkaFailover {
-			d.Fields(1).Bool(&x.WithBinlogs)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(9)
-		if b.Level() >= feature.KafkaFailover {
-			b.Add(1)
-		}
-	} else {
-		v.Uint("group", &x.Group)
-		if v.Level() >= feature.KafkaFailover {
-			v.Bool("with_binlogs", &x.WithBinlogs)
-		}
-	}
-}
-
 func (x *openedAnswer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Structs(e, len(x.Topics), func(i int) state.Visitable { return &x.Topics[i] }).
@@ -166,6 +142,32 @@ func (x *recordCount) Visit(v state.Visitor) {
 	}
 }
 
+func (x *binlogRequest) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Group).Struct(e, &x.Partition).String(x.From))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Uint(&x.Group)
+		state.VisitStruct(v, "partition", &x.Partition)
+		d.Fields(1).String(&x.From)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19+len(x.From)).AddStruct(true, &x.Partition)
+	} else {
+		v.Uint("group", &x.Group)
+		state.VisitStruct(v, "partition", &x.Partition)
+		v.String("from", &x.From)
+	}
+}
+
+func (x *binlogAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Optional(e, x.Page != nil, x.Page))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStruct(x.Page != nil, x.Page)
+	} else {
+		state.VisitOptional(v, "page", &x.Page)
+	}
+}
+
 func (x *clusterAnswer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).String(x.ID))
@@ -224,18 +226,19 @@ func (x *shardNumber) Visit(v state.Visitor) {
 
 func (x *outputAnswer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Bool(x.IsNeeded).Bool(x.HasNoCopies).Structs(e, len(x.Moved), func(i int) state.Visitable { return &x.Moved[i] }).
+		e.End(e.Fields(5).Bool(x.IsNeeded).Bool(x.HasNoCopies).Int(int64(x.Since)).Structs(e, len(x.Moved), func(i int) state.Visitable { return &x.Moved[i] }).
 			Structs(e, len(x.Topics), func(i int) state.Visitable { return &x.Topics[i] }))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).Bool(&x.IsNeeded).Bool(&x.HasNoCopies)
+		d.Fields(3).Bool(&x.IsNeeded).Bool(&x.HasNoCopies).Int((*int64)(&x.Since))
 		state.VisitStructs(v, "moved", &x.Moved)
 		state.VisitStructs(v, "topics", &x.Topics)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(12).AddStructs(len(x.Moved), func(i int) state.Visitable { return &x.Moved[i] }).
+		b.Add(21).AddStructs(len(x.Moved), func(i int) state.Visitable { return &x.Moved[i] }).
 			AddStructs(len(x.Topics), func(i int) state.Visitable { return &x.Topics[i] })
 	} else {
 		v.Bool("needed", &x.IsNeeded)
 		v.Bool("no_copies", &x.HasNoCopies)
+		v.Time("since", &x.Since)
 		state.VisitStructs(v, "moved", &x.Moved)
 		state.VisitStructs(v, "topics", &x.Topics)
 	}

@@ -39,9 +39,7 @@ const clockSlack = 10 * state.Second
 // from.ReadAt, so the records up to that time count as applied.
 func NewSearch(from *core.Resume) *Search {
 	s := &Search{wanted: from.Bookmark, readAt: from.ReadAt}
-	if s.wanted.Records == 0 {
-		s.wanted.Latest = from.ReadAt
-	}
+	s.wanted.Latest = from.LatestApplied()
 	return s
 }
 
