@@ -42,8 +42,13 @@ func ExportRun(partition state.Cell, from string) *RunPage {
 
 // ImportRun stores a page. A partition that has all pages continues the run.
 func ImportRun(partition state.Cell, page *RunPage) {
-	for _, m := range page.Marks {
-		partition.Set(TabMark, m.Key, new(m.Mark), 0)
+	t := tracker{run: page.Run, cell: partition}
+	t.storeMarks(page.Marks)
+	t.storeRun()
+}
+
+func (t *tracker) storeMarks(marks []carriedMark) {
+	for _, m := range marks {
+		t.cell.Set(TabMark, m.Key, new(m.Mark), 0)
 	}
-	partition.Set(TabRun, "", new(page.Run), 0)
 }
