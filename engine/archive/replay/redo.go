@@ -241,7 +241,7 @@ func (r *redoer) redoControl(k core.Control) {
 // routeControl returns the groups in which a control is redone. Moves, pauses and members were of the old cluster.
 func (r *redoer) routeControl(k *core.Control) groups {
 	switch k.Kind {
-	case core.ControlOpen, core.ControlClose, core.ControlGap:
+	case core.ControlOpen, core.ControlClose, core.ControlGap, core.ControlBinlog, core.ControlAtEnd:
 		if k.Partition != nil {
 			return groups{r.findReader(*k.Partition)}
 		}

@@ -102,6 +102,25 @@ func TestControlsAfterTheCut(t *testing.T) {
 	}
 }
 
+// A switch to a mirror brings the last MySQL transaction in pages, before it opens the partition.
+func TestKafkaSwitchAfterTheCut(t *testing.T) {
+	s := newShop(t, core.ClockWall, core.Level)
+	to, mirror := s.now, partition
+	mirror.TopicID = "mirror"
+	reader := int(s.parts[0].Config.ShardOfPartition(mirror)) % groups
+	s.pass(state.Second)
+	for _, k := range []core.Control{
+		{Kind: core.ControlBinlog, Partition: &mirror, Binlog: &core.BinlogPage{}},
+		{Kind: core.ControlOpen, Partition: &mirror, Resume: &core.Resume{}},
+	} {
+		s.apply(reader, core.Item{Control: &k})
+	}
+	restored, _ := s.restore(to, replay.Continuation{})
+	if page, isOpen := core.BinlogPageOf(restored.cores[reader], mirror, ""); page == nil {
+		t.Errorf("the restored partition has no MySQL transaction; it is open: %t", isOpen)
+	}
+}
+
 func TestRewindAfterTheCut(t *testing.T) {
 	s := newShop(t, core.ClockWall, core.Level)
 	to := s.now

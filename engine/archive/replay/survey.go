@@ -51,6 +51,12 @@ const maxShownSources = 20
 // requestedControls are those that somebody has asked for, and that the restored cluster would not repeat by itself.
 var requestedControls = []string{core.ControlTopics, core.ControlGap, core.ControlRedrive, core.ControlRaise, core.ControlRewind}
 
+// isRequested also counts the opening of a mirror, or of a re-created topic. The records that were read before it may
+// now be only in the archive.
+func isRequested(k *core.Control) bool {
+	return slices.Contains(requestedControls, k.Kind) || k.Kind == core.ControlOpen && (k.Resume != nil || k.Reason != "")
+}
+
 func (c *cluster) surveyLogs(ctx context.Context, later laterLogs, next Continuation) (*survey, error) {
 	s := &survey{unmatched: slices.Clone(next.Without)}
 	count := 0
@@ -62,8 +68,7 @@ func (c *cluster) surveyLogs(ctx context.Context, later laterLogs, next Continua
 				continue
 			}
 			hasSelected := s.matchEvents(next.Without, listEvents(it))
-			isRequested := it.Control != nil && slices.Contains(requestedControls, it.Control.Kind)
-			if hasSelected || it.Command != nil || isRequested {
+			if hasSelected || it.Command != nil || it.Control != nil && isRequested(it.Control) {
 				s.entries = count
 				s.level = max(s.level, min(findLevelAfter(e.Entry, it), c.groups[0].core.Knows()))
 			}
