@@ -38,9 +38,18 @@ func (p *Probe) ListBrokers(ctx context.Context) ([]int32, error) {
 	return ids, nil
 }
 
-// PingBroker sends one small request to a broker and waits for the response.
+// A ping is larger than an Ethernet packet, so that a link with a wrong MTU counts as broken. Its padding is a tagged
+// field that the protocol does not define, which brokers ignore.
+const (
+	paddingTag   = 9999
+	paddingBytes = 2000
+)
+
+// PingBroker sends one request to a broker and waits for the response.
 func (p *Probe) PingBroker(ctx context.Context, id int32) error {
-	if _, err := p.client.Broker(int(id)).Request(ctx, newBrokersRequest()); err != nil {
+	request := newBrokersRequest()
+	request.UnknownTags.Set(paddingTag, make([]byte, paddingBytes))
+	if _, err := p.client.Broker(int(id)).Request(ctx, request); err != nil {
 		return fmt.Errorf("ping broker %d: %w", id, err)
 	}
 	return nil

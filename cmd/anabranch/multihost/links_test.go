@@ -5,6 +5,7 @@ package multihost
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -85,6 +86,27 @@ func tryCut(network *hosts.Network, c *cluster, load *orderLoad, cut cut) {
 		c.t.Errorf("cut %v: an order waited for more than %v\n%s", cut, waitLimit, describeStatus(c.nodes[0]))
 	}
 	network.Heal()
+}
+
+// Small requests still pass, so the leader's connections to Kafka stay open.
+func TestWrongMTUTowardsKafka(t *testing.T) {
+	t.Parallel()
+	runOnHosts(t, func(network *hosts.Network) {
+		c := startCluster(t, network, startBroker(t, network, "kafka"), clusterConfig{groups: 1})
+		load := startLoad(t, c.kafka)
+		prepareFault(c, load, c.nodes)
+		began := time.Now()
+		network.LimitPacketSize(c.nodes[0].host, c.kafka.host, 1000)
+		longest := awaitVerdict(load, began, stableTime)
+		t.Logf("longest wait %.2f s; load average %s", longest.Seconds(), readLoadAverage(t))
+		status := describeStatus(c.nodes[1])
+		if longest > waitLimit || !strings.Contains(status, "node n1: these Kafka brokers respond to other nodes") {
+			t.Errorf("longest wait = %v; want at most %v, and a status that names the link:\n%s", longest, waitLimit, status)
+		}
+		t.Log(status)
+		network.Heal()
+		expectExactlyOnce(c, load)
+	})
 }
 
 // prepareFault waits until orders flow through a healthy cluster with the given leaders, and returns the leaderships.
