@@ -2,6 +2,7 @@ package fitness
 
 import (
 	"cmp"
+	"slices"
 
 	"anabranch.dev/internal/lib/planted"
 	"anabranch.dev/state"
@@ -18,6 +19,8 @@ const (
 	minUptime = 3 * state.Second
 	// trustAfter is how long a link must have been up again before its node gets a group that the leader could keep.
 	trustAfter = 10 * state.Second
+	// reportAfter is the silence after which a broken link is worth an operator's attention.
+	reportAfter = 5 * state.Second
 )
 
 // Candidate is a node that could take over a group.
@@ -82,6 +85,20 @@ func isProvenGain(own, their Link, reportAge state.Time) bool {
 		return true
 	}
 	return own.Silence-(their.Silence+reportAge) >= minLead && their.Uptime >= minUptime
+}
+
+// ListMissedBrokers returns the brokers that have long been silent to a node, although another node reaches them.
+func ListMissedBrokers(own *Report, others []Candidate) (brokers []string) {
+	for _, c := range others {
+		for _, their := range c.Brokers {
+			link := own.findLink(own.Brokers, their.To)
+			if c.Age < maxReportAge && link.Silence >= reportAfter && isProvenGain(link, their, c.Age) {
+				brokers = append(brokers, their.To)
+			}
+		}
+	}
+	slices.Sort(brokers)
+	return slices.Compact(brokers)
 }
 
 // IsAsFit reports whether a candidate reliably reaches everything that the leader reaches. A leader that gave a group

@@ -97,6 +97,25 @@ func TestOldReportIsNoEvidence(t *testing.T) {
 	}
 }
 
+func TestListMissedBrokers(t *testing.T) {
+	const now = 20 * second
+	down := []outage{{"a", "k1", 0, forever}, {"b", "k1", 0, forever}, {"c", "k1", 0, forever}}
+	for name, c := range map[string]struct {
+		outages []outage
+		want    []string
+	}{
+		"own link":            {cut("a", "k1", 10*second), []string{"k1"}},
+		"own link, just now":  {cut("a", "k1", now-3*second), nil},
+		"another node's link": {cut("b", "k1", 10*second), nil},
+		"the broker is down":  {down, nil},
+	} {
+		others := []Candidate{{Report: reportAt("b", now, c.outages)}, {Report: reportAt("c", now, c.outages)}}
+		if got := ListMissedBrokers(new(reportAt("a", now, c.outages)), others); !slices.Equal(got, c.want) {
+			t.Errorf("%s: missed brokers = %v; want %v", name, got, c.want)
+		}
+	}
+}
+
 func TestIsAsFit(t *testing.T) {
 	mended := []outage{{"b", "k1", 10 * second, 20 * second}}
 	shared := append([]outage{{"a", "k1", 10 * second, 19 * second}}, mended...)

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -75,6 +77,23 @@ func (p *switchedProbe) PingBroker(ctx context.Context, _ int32) error {
 	return ctx.Err()
 }
 
+// trapLog returns a logger that calls a function for each line that matches a regular expression.
+func trapLog(pattern string, spring func()) *slog.Logger {
+	return slog.New(slog.NewTextHandler(logTrap{regexp.MustCompile(pattern), spring}, nil))
+}
+
+type logTrap struct {
+	pattern *regexp.Regexp
+	spring  func()
+}
+
+func (l logTrap) Write(line []byte) (int, error) {
+	if l.pattern.Match(line) {
+		l.spring()
+	}
+	return len(line), nil
+}
+
 func (r *rig) countLedGroups(node int) (led int) {
 	for _, g := range r.nodes[node].replicas.All() {
 		if g.Leading() {
@@ -87,21 +106,25 @@ func (r *rig) countLedGroups(node int) (led int) {
 func TestLeaderWithoutKafkaHandsOverAndGetsNothingBack(t *testing.T) {
 	t.Parallel()
 	var probes [3]switchedProbe
+	var givenBack atomic.Int64 // Raft may elect the node after a stall, so its role would prove nothing
 	r := startRig(t, func(i int, cfg *Config) {
 		cfg.Groups, cfg.BalanceEvery = 3, 100*time.Millisecond
 		cfg.NewBrokerProbe = func() (BrokerProbe, error) { return &probes[i], nil }
+		cfg.Log = trapLog(`to balance the groups.* to=n1\b`, func() { givenBack.Add(1) })
 	})
 	r.spread(3)
 	probes[0].isCut.Store(true)
 	eventually(t, "other leaders", func() bool { return r.countLedGroups(1)+r.countLedGroups(2) == 3 })
 	// The balancers of the other nodes run about once for every two pings.
-	pings := probes[1].pings.Load()
-	eventually(t, "several rounds of the balancers", func() bool {
-		if r.countLedGroups(0) > 0 {
-			t.Fatal("node 1 leads again, although it does not reach Kafka")
-		}
-		return probes[1].pings.Load() > pings+6
-	})
+	pings, before := probes[1].pings.Load(), givenBack.Load()
+	eventually(t, "several rounds of the balancers", func() bool { return probes[1].pings.Load() > pings+6 })
+	if givenBack.Load() > before {
+		t.Error("node 1 was given a group, although it does not reach Kafka")
+	}
+	r.nodes[0].awaitAlarm("kafka_link_broken", true)
+	r.nodes[1].awaitAlarm("", true)
+	probes[0].isCut.Store(false)
+	r.nodes[0].awaitAlarm("", true)
 }
 
 func TestLeadersThatAreCutApartHandOverToTheThirdNode(t *testing.T) {

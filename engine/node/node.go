@@ -217,7 +217,8 @@ func newNode(settings Config, dir *datadir.Directory) *Node {
 	n.environment = monitor.NewEnvironment(cfg, func() error { return n.transport.Port().CheckFiles() })
 	n.activity = monitor.NewActivity(cfg, n.suppliers, n.summaries, n.readiness)
 	n.resources = monitor.NewResources(cfg, n.disk, n.environment, n.archiver)
-	n.alarms = monitor.NewAlarms(cfg, n.replicas, n.kafka, n.inputs, n.peers, n.disk, n.environment, n.activity, n.archiver)
+	n.alarms = monitor.NewAlarms(cfg, n.replicas, n.kafka, n.inputs, n.links, n.peers, n.disk, n.environment,
+		n.activity, n.archiver)
 	n.reporter = monitor.NewReporter(cfg, dir, n.gate, n.replicas, n.peers, n.transport, n.router, n.inputs, n.readiness,
 		n.prober, n.layoutController, n.alarms, n.index)
 

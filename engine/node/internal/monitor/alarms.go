@@ -26,6 +26,7 @@ type Alarms struct {
 	replicas *replica.Set
 	kafka    *ingest.KafkaHealth
 	inputs   *ingest.Inputs
+	links    *roster.Links
 
 	// These are for warnings.go.
 	peers       *roster.Peers
@@ -37,10 +38,10 @@ type Alarms struct {
 
 // NewAlarms returns the alarms of a node.
 func NewAlarms(
-	cfg *config.Config, replicas *replica.Set, kafka *ingest.KafkaHealth, inputs *ingest.Inputs,
+	cfg *config.Config, replicas *replica.Set, kafka *ingest.KafkaHealth, inputs *ingest.Inputs, links *roster.Links,
 	peers *roster.Peers, disk *diskspace.Gauge, environment *Environment, activity *Activity, archiver *archiver.Archiver,
 ) *Alarms {
-	return &Alarms{cfg: cfg, replicas: replicas, kafka: kafka, inputs: inputs,
+	return &Alarms{cfg: cfg, replicas: replicas, kafka: kafka, inputs: inputs, links: links,
 		peers: peers, disk: disk, environment: environment, activity: activity, archiver: archiver}
 }
 
@@ -53,6 +54,9 @@ const (
 	codeQuarantinedRepeatedly = "quarantined_repeatedly"
 	// Alarm (not critical): A port is open to the network without a token or certificate.
 	codeInsecure = "insecure"
+	// Alarm (not critical): The node has not reached a Kafka broker for 5 seconds, although another node reaches it. See
+	// docs/operate/failures.md#a-link-is-broken.
+	codeKafkaLinkBroken = "kafka_link_broken"
 )
 
 func (al *Alarms) listAlarms(ctx context.Context) (list []connectors.Alarm, err error) {
@@ -73,6 +77,12 @@ func (al *Alarms) listAlarms(ctx context.Context) (list []connectors.Alarm, err 
 		}
 	}
 	list = append(list, al.inputs.ListAlarms(sources)...)
+	if brokers := al.links.ListMissedBrokers(); len(brokers) > 0 {
+		list = append(list, connectors.Alarm{Code: codeKafkaLinkBroken,
+			Message: "these Kafka brokers respond to other nodes, but not to this node: " + strings.Join(brokers, ", "),
+			Action: "check the network path from this node to the brokers, including its MTU; " +
+				"nodes with a working link lead the groups meanwhile"})
+	}
 	for _, w := range al.cfg.Warnings {
 		list = append(list, connectors.Alarm{Code: codeInsecure, Message: w, Action: "see docs/operate/security.md"})
 	}

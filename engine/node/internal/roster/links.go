@@ -2,6 +2,7 @@ package roster
 
 import (
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -77,13 +78,24 @@ func (l *Links) BuildReport() fitness.Report {
 
 // ChooseSuccessor returns the fittest of some members, or "" if none is fitter than this node.
 func (l *Links) ChooseSuccessor(nodes []string) (string, fitness.Advantage) {
-	var candidates []fitness.Candidate
+	return fitness.ChooseSuccessor(new(l.BuildReport()), l.listCandidates(nodes))
+}
+
+// ListMissedBrokers returns the ids of the brokers that other members reach, and this node does not.
+func (l *Links) ListMissedBrokers() []string {
+	l.mu.Lock()
+	nodes := slices.Collect(maps.Keys(l.reports))
+	l.mu.Unlock()
+	return fitness.ListMissedBrokers(new(l.BuildReport()), l.listCandidates(nodes))
+}
+
+func (l *Links) listCandidates(nodes []string) (candidates []fitness.Candidate) {
 	for _, node := range nodes {
 		if c, ok := l.findCandidate(node); ok {
 			candidates = append(candidates, c)
 		}
 	}
-	return fitness.ChooseSuccessor(new(l.BuildReport()), candidates)
+	return candidates
 }
 
 // IsAsFit reports whether a member reaches everything that this node reaches.
