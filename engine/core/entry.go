@@ -1,7 +1,6 @@
 package core
 
 import (
-	"anabranch.dev/engine/core/internal/changelog"
 	"fmt"
 
 	"anabranch.dev/operators"
@@ -184,7 +183,7 @@ type Control struct {
 	Level      uint64           `v:"level"`                                        // raise: the level from the next entry on
 	Topics     *Topics          `v:"topics" since:"feature.GoingLive" rare:"true"` // topics: the new list
 
-	Kafka  *KafkaSwitch       `v:"kafka" since:"feature.KafkaFailover" rare:"true"`  // bind and switch
-	Resume *Resume            `v:"resume" since:"feature.KafkaFailover" rare:"true"` // open: if the partition is a mirror
-	Binlog *changelog.RunPage `v:"binlog" since:"feature.KafkaFailover" rare:"true"`
+	Kafka  *KafkaSwitch `v:"kafka" since:"feature.KafkaFailover" rare:"true"`  // bind and switch
+	Resume *Resume      `v:"resume" since:"feature.KafkaFailover" rare:"true"` // open: if the partition is a mirror
+	Binlog *BinlogPage  `v:"binlog" since:"feature.KafkaFailover" rare:"true"`
 }

@@ -110,6 +110,9 @@ func (g *Group) SwitchOutput(ctx context.Context, q OutputSwitch) (found OutputC
 // recordSwitch acknowledges the outboxes to their ends, in the entry of the switch. It returns when the leadership has
 // ended, as it does after that entry.
 func (g *Group) recordSwitch(ctx context.Context, change *core.KafkaSwitch, outboxes []leader.Outbox) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
 	control := &core.Control{ID: rand.Text(), Kind: core.ControlSwitch, Kafka: change}
 	before, _ := g.LeadershipID()
 	reply, err := g.awaitOutcome(ctx, control.ID, byClient, func(l *leadership) {

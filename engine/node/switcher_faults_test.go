@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"math"
 	"slices"
 	"strings"
@@ -53,23 +52,6 @@ func (r *rig) expectTotalsInOrder(last int) {
 	}
 }
 
-// messageTrap is a log handler that calls a function when a message begins with a text.
-type messageTrap struct {
-	slog.Handler
-	prefix string
-	spring func()
-}
-
-func (m messageTrap) Enabled(context.Context, slog.Level) bool { return true }
-func (m messageTrap) WithAttrs([]slog.Attr) slog.Handler       { return m }
-
-func (m messageTrap) Handle(_ context.Context, r slog.Record) error {
-	if strings.HasPrefix(r.Message, m.prefix) {
-		m.spring()
-	}
-	return nil
-}
-
 // The node stops as soon as it has logged a step, so the other groups and partitions have not taken that step.
 func TestInterruptedSwitchIsFinishedByAnother(t *testing.T) {
 	tier.Require(t, tier.CI)
@@ -88,15 +70,15 @@ func TestInterruptedSwitchIsFinishedByAnother(t *testing.T) {
 			produceIdentical(t, old, at.Add(-time.Second), 1)
 			produceIdentical(t, old, at, 4)
 			r.expect("a", 15)
-			r.stopAll()
+			r.stopWhenBound()
 			produceIdentical(t, old, at, 2)
 			var interrupted *running
 			var isSprung atomic.Bool
-			r.cfgs[0].Log = slog.New(messageTrap{slog.DiscardHandler, message, func() {
+			r.cfgs[0].Log = trapLog(message, func() {
 				if !isSprung.Swap(true) {
 					interrupted.stop()
 				}
-			}})
+			})
 			r.restartOn(startMirror(t, old, groups, copyTotals(8)))
 			interrupted = r.nodes[0]
 			interrupted.awaitAlarm("delivery_stopped", false)
@@ -278,7 +260,7 @@ func TestSwitchWithinALargeMySQLTransaction(t *testing.T) {
 	changeRows(5, 3)
 	changeRows(3, 5)
 	r.expect("a", 2*rows)
-	r.stopAll()
+	r.stopWhenBound()
 	r.restartOn(startMirror(t, r.broker.Addr(), 2, copyAll))
 	r.nodes[0].mustSwitch()
 	changeRows(5, 3)

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"bytes"
 	"crypto/rand"
 	"fmt"
 	"math"
@@ -18,6 +19,7 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/countertest"
 	"anabranch.dev/operators"
+	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
 
@@ -115,6 +117,21 @@ func (r *rig) stopAll() {
 	}
 }
 
+// stopWhenBound stops all nodes once every group has recorded the id of the first Kafka cluster. A group without output
+// may not have opened its sink before.
+func (r *rig) stopWhenBound() {
+	r.t.Helper()
+	hasID := func(row state.StoredRow) bool { return bytes.Contains(row.Value, []byte("anabranch-embedded")) }
+	for id := range r.nodes[0].cfg.Groups {
+		isBound := func(n *running) bool { // only the leader responds
+			rows, err := n.replicas.Group(id).ReadShardRows(patient(r.t), core.GroupShard(n.cfg.Shards, id))
+			return err == nil && slices.ContainsFunc(rows, hasID)
+		}
+		eventually(r.t, "the id of the Kafka cluster", func() bool { return slices.ContainsFunc(r.nodes, isBound) })
+	}
+	r.stopAll()
+}
+
 // connectTo gives a node a broker, to which it delivers as its configuration says.
 func connectTo(cfg *Config, broker string) {
 	brokers := kafka.Config{Brokers: []string{broker}, Delivery: kafka.Delivery(cfg.Delivery)}
@@ -136,17 +153,23 @@ func (r *rig) restartOn(broker *embedded.Broker) {
 }
 
 // switchKafka repeats the command as an operator would while leaders are being elected.
-func (r *running) switchKafka(q connectors.SwitchRequest) (report connectors.SwitchReport, err error) {
+func (r *running) switchKafka(q connectors.SwitchRequest) (connectors.SwitchReport, error) {
+	report, _, err := r.repeatSwitch(q)
+	return report, err
+}
+
+// repeatSwitch also says whether the command was repeated, in which case its report may be partial.
+func (r *running) repeatSwitch(q connectors.SwitchRequest) (report connectors.SwitchReport, wasRepeated bool, err error) {
 	q.ID = rand.Text()
 	eventually(r.t, "the end of the switch", func() bool {
 		report, err = r.SwitchKafka(patient(r.t), q)
 		if err != nil && leaderless(err) {
-			q.ID = rand.Text()
+			q.ID, wasRepeated = rand.Text(), true
 			return false
 		}
 		return report.Done || err != nil
 	})
-	return report, err
+	return report, wasRepeated, err
 }
 
 func configureFailover(t *testing.T, groups int, window time.Duration) func(int, *Config) {
@@ -184,7 +207,7 @@ func TestSwitchToALaggingMirror(t *testing.T) {
 			r.expect("a", 30)
 			r.nodes[0].outcome("negative", "b", -60*24*time.Hour) // a dead letter, whose topic is not resent
 			consume(t, old, "t.dead-letters", 1)
-			r.stopAll()
+			r.stopWhenBound()
 			produceIdentical(t, old, at, 4)
 			r.restartOn(startMirror(t, old, groups, func(topic string, partition int32) int {
 				switch {
@@ -207,18 +230,19 @@ func TestSwitchToALaggingMirror(t *testing.T) {
 			if sum := r.sum(0, "a", connectors.Linearizable); sum != 31 || len(consume(t, r.broker.Addr(), "t.totals", 0)) != 18 {
 				t.Fatalf("total = %d before the switch, or output was delivered; want 31, and none", sum)
 			}
-			report, err := n.switchKafka(connectors.SwitchRequest{})
-			if err != nil || !slices.Equal(report.Inputs, dry.Inputs) || !slices.Equal(report.Outputs, dry.Outputs) {
+			report, wasRepeated, err := n.repeatSwitch(connectors.SwitchRequest{})
+			isAsPlanned := slices.Equal(report.Inputs, dry.Inputs) && slices.Equal(report.Outputs, dry.Outputs)
+			if err != nil || !isAsPlanned && !wasRepeated {
 				t.Fatalf("switch = %+v, %v; want as in the dry run, %+v", report, err, dry)
 			}
 			for i, want := range []string{"behind 6", "matched 9", "matched 9"} {
-				if got := fmt.Sprint(report.Inputs[i].Method, " ", report.Inputs[i].Offset); got != want {
+				if got := fmt.Sprint(dry.Inputs[i].Method, " ", dry.Inputs[i].Offset); got != want {
 					t.Errorf("partition %d: %s; want %s", i, got, want)
 				}
 			}
-			totals, letters := findOutput(report, "t.totals"), findOutput(report, "t.dead-letters")
+			totals, letters := findOutput(dry, "t.totals"), findOutput(dry, "t.dead-letters")
 			if totals.Resent != 13 || totals.Missing != 0 || totals.IsUnchecked || letters.Resent+letters.Missing != 1 {
-				t.Errorf("outputs = %+v; want 13 totals resent, and one dead letter found missing", report.Outputs)
+				t.Errorf("outputs = %+v; want 13 totals resent, and one dead letter found missing", dry.Outputs)
 			}
 
 			produceIdentical(t, r.broker.Addr(), time.Now(), 1)
@@ -260,7 +284,7 @@ func TestSwitchResendsAMovedShardInOrder(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	r.stopAll()
+	r.stopWhenBound()
 	r.restartOn(startMirror(t, old, 2, func(string, int32) int { return 0 }))
 	report, err := r.nodes[0].switchKafka(connectors.SwitchRequest{})
 	got := consume(t, r.broker.Addr(), "t.totals", 0)
@@ -306,6 +330,9 @@ func TestSwitchWithoutAWindowReportsWhatItCannotCheck(t *testing.T) {
 	}
 	if totals := findOutput(report, "t.totals"); !totals.IsUnchecked || totals.MirroredUntil == 0 {
 		t.Errorf("totals = %+v; want them unchecked after the mirror's last record", totals)
+	}
+	if !strings.Contains(fmt.Sprint(report.Warnings), "t.totals has empty partitions") { // all totals have one key
+		t.Errorf("warnings = %q; want one about the empty partitions", report.Warnings)
 	}
 	n.awaitAlarm("", true)
 }

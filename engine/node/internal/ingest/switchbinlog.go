@@ -17,7 +17,7 @@ func (im *InputMover) copyBinlogRun(ctx context.Context, old, successor core.Par
 	for {
 		a, err := rpc.RouteToGroup(ctx, im.router, int(q.Group), callReadBinlog, rpc.Idempotent, q, im.serveBinlog)
 		if err != nil {
-			return fmt.Errorf("read the last MySQL transaction of partition %s: %w", &old, err)
+			return fmt.Errorf("read the state of partition %s: %w", &old, err)
 		}
 		if a.Page == nil {
 			return nil

@@ -148,7 +148,7 @@ func (im *InputMover) planSwitch(ctx context.Context, m *mirrorReader, starts ma
 		}
 		if p.input.Method == connectors.ResumeUnread && p.old.Next > 0 {
 			plan.warnings = append(plan.warnings, fmt.Sprintf("%s partition %d is empty in the mirror, and it is not known "+
-				"up to which time its records were applied", p.id.Topic, p.id.Partition))
+				"up to which time its records were applied; resend only records that have ids", p.id.Topic, p.id.Partition))
 		}
 		plan.inputs, plan.controls = append(plan.inputs, p.input), append(plan.controls, p.makeControl())
 		plan.replaced = append(plan.replaced, p.old.Partition)
@@ -255,8 +255,8 @@ func (p *placing) finish() error {
 		p.input.Offset, p.input.Method, p.fault = p.search.Finish(p.scan.next)
 	}
 	if p.fault != nil {
-		return fmt.Errorf("%s partition %d: %w; give its offset with --start %s=%d:OFFSET",
-			p.id.Topic, p.id.Partition, p.fault, p.id.Topic, p.id.Partition)
+		return fmt.Errorf("%s partition %d: %w; make sure that the mirror is stopped, and give the offset with "+
+			"--start %s=%d:OFFSET", p.id.Topic, p.id.Partition, p.fault, p.id.Topic, p.id.Partition)
 	}
 	return nil
 }

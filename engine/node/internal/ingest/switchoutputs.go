@@ -184,30 +184,32 @@ func (om *OutputMover) sumAnswers(plan *outputPlan, answers []*outputAnswer) (li
 }
 
 // describeOlderGaps warns about the topics with a partition whose mirrored records end before the copies begin. Such a
-// partition may have been quiet, or its mirror may have stalled. Topics that have their own warning are left out.
+// partition may have been quiet, or its mirror may have stalled. An unchecked topic has its own warning with a time,
+// which does not hold for its empty partitions.
 func (plan *outputPlan) describeOlderGaps(answers []*outputAnswer, compared []connectors.ComparedOutput) []string {
 	var since state.Time
 	for _, a := range answers {
-		since = max(since, a.Since)
+		since = max(since, a.Since-a.Since%state.Millisecond) // Kafka's timestamps are whole milliseconds
 	}
-	var names []string
-	for name, t := range plan.topics {
-		isQuiet := false
-		for n := range t.Partitions {
-			// Kafka's timestamps are whole milliseconds.
-			isQuiet = isQuiet || plan.lastTimes[t.partitionID(n)] < since-since%state.Millisecond
+	var warnings, quiet []string
+	for _, name := range slices.Sorted(maps.Keys(plan.topics)) {
+		end := state.Time(math.MaxInt64)
+		for n := range plan.topics[name].Partitions {
+			end = min(end, plan.lastTimes[plan.topics[name].partitionID(n)])
 		}
-		hasWarning := func(c connectors.ComparedOutput) bool { return c.Topic == name && c.IsUnchecked }
-		if isQuiet && !slices.ContainsFunc(compared, hasWarning) {
-			names = append(names, name)
+		i := slices.IndexFunc(compared, func(c connectors.ComparedOutput) bool { return c.Topic == name && c.IsUnchecked })
+		switch {
+		case i < 0 && end < since:
+			quiet = append(quiet, name)
+		case i >= 0 && end < compared[i].MirroredUntil:
+			warnings = append(warnings, name+" has empty partitions in the mirror, which may lack records of any age")
 		}
 	}
-	if len(names) == 0 {
-		return nil
+	if len(quiet) > 0 {
+		warnings = append(warnings, fmt.Sprintf("records that were delivered before %s could not be compared; "+
+			"if the mirror lagged that far, these topics may lack some: %s", since, strings.Join(quiet, ", ")))
 	}
-	slices.Sort(names)
-	return []string{fmt.Sprintf("records that were delivered before %s could not be compared; "+
-		"if the mirror lagged that far, these topics may lack some: %s", since, strings.Join(names, ", "))}
+	return warnings
 }
 
 // earlierTime returns the earlier of two times, where 0 means none.
