@@ -23,6 +23,9 @@ const (
 	longestFault = 2*waitLimit + stableTime
 )
 
+// missedBrokers begins the message of the alarm kafka_link_broken.
+const missedBrokers = "these Kafka brokers respond to other nodes"
+
 // cut is a link that loses all packets, in one direction or in both.
 type cut struct {
 	from, to *hosts.Host
@@ -100,7 +103,7 @@ func TestWrongMTUTowardsKafka(t *testing.T) {
 		longest := awaitVerdict(load, began, stableTime)
 		t.Logf("longest wait %.2f s; load average %s", longest.Seconds(), readLoadAverage(t))
 		status := describeStatus(c.nodes[1])
-		if longest > waitLimit || !strings.Contains(status, "node n1: these Kafka brokers respond to other nodes") {
+		if longest > waitLimit || !strings.Contains(status, "node n1: "+missedBrokers) {
 			t.Errorf("longest wait = %v; want at most %v, and a status that names the link:\n%s", longest, waitLimit, status)
 		}
 		t.Log(status)
@@ -114,6 +117,9 @@ func prepareFault(c *cluster, load *orderLoad, leaders []*node) (leaderships []l
 	c.t.Helper()
 	process.WaitUntil(c.t, process.Timeout, "the leaders stay in place", func() bool {
 		c.awaitReady()
+		if strings.Contains(describeStatus(c.nodes[0]), missedBrokers) { // the node would hand over before the fault
+			return false
+		}
 		c.placeLeaders(leaders)
 		load.awaitFlow()
 		leaderships = c.listLeaderships()
