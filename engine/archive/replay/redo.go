@@ -27,10 +27,14 @@ type redoer struct {
 	// After a gap in the archive none follows.
 	unread     map[core.Partition]int64 // where the last such range began
 	notLeftOut map[core.Partition]int64 // the last offset in them that was to be left out
+
+	pages    map[core.Partition][]core.Control // the ControlBinlogs of a mirror that is not opened yet
+	keptOpen map[core.Partition]bool           // partitions whose switch to a mirror was not redone
 }
 
 func newRedoer(c *cluster, without []Selector) *redoer {
-	return &redoer{cluster: c, without: without, unread: map[core.Partition]int64{}, notLeftOut: map[core.Partition]int64{}}
+	return &redoer{cluster: c, without: without, unread: map[core.Partition]int64{}, notLeftOut: map[core.Partition]int64{},
+		pages: map[core.Partition][]core.Control{}, keptOpen: map[core.Partition]bool{}}
 }
 
 // redoEntries redoes the first count of the later entries.
@@ -226,6 +230,9 @@ func (r *redoer) redoControl(k core.Control) {
 		}
 		k.Event = &e
 	}
+	if k.Partition != nil && !r.screenSwitch(k) {
+		return
+	}
 	for _, g := range r.routeControl(&k) {
 		r.queueItem(g, core.Item{Control: &k})
 	}
@@ -241,7 +248,7 @@ func (r *redoer) redoControl(k core.Control) {
 // routeControl returns the groups in which a control is redone. Moves, pauses and members were of the old cluster.
 func (r *redoer) routeControl(k *core.Control) groups {
 	switch k.Kind {
-	case core.ControlOpen, core.ControlClose, core.ControlGap, core.ControlBinlog, core.ControlAtEnd:
+	case core.ControlOpen, core.ControlClose, core.ControlGap, core.ControlAtEnd:
 		if k.Partition != nil {
 			return groups{r.findReader(*k.Partition)}
 		}

@@ -102,22 +102,31 @@ func TestControlsAfterTheCut(t *testing.T) {
 	}
 }
 
-// A switch to a mirror brings the last MySQL transaction in pages, before it opens the partition.
+// A switch to a mirror brings the last MySQL transaction in pages, opens the mirror, and closes the original.
 func TestKafkaSwitchAfterTheCut(t *testing.T) {
-	s := newShop(t, core.ClockWall, core.Level)
-	to, mirror := s.now, partition
-	mirror.TopicID = "mirror"
-	reader := int(s.parts[0].Config.ShardOfPartition(mirror)) % groups
-	s.pass(state.Second)
-	for _, k := range []core.Control{
-		{Kind: core.ControlBinlog, Partition: &mirror, Binlog: &core.BinlogPage{}},
-		{Kind: core.ControlOpen, Partition: &mirror, Resume: &core.Resume{}},
-	} {
-		s.apply(reader, core.Item{Control: &k})
-	}
-	restored, _ := s.restore(to, replay.Continuation{})
-	if page, isOpen := core.BinlogPageOf(restored.cores[reader], mirror, ""); page == nil {
-		t.Errorf("the restored partition has no MySQL transaction; it is open: %t", isOpen)
+	for _, hasGap := range []bool{false, true} {
+		s := newShop(t, core.ClockWall, core.Level)
+		to, mirror := s.now, partition
+		mirror.TopicID = "mirror"
+		s.pass(state.Second)
+		s.inGap = hasGap
+		s.produce("erp", "stock.counted", newCount(7))
+		s.inGap = false
+		s.control(core.Control{Kind: core.ControlBinlog, Partition: &mirror, Binlog: &core.BinlogPage{}})
+		s.control(core.Control{Kind: core.ControlOpen, Partition: &mirror, From: 100,
+			Resume: &core.Resume{IDShift: s.nextOffset() - 100}})
+		s.control(core.Control{Kind: core.ControlClose, Partition: &partition})
+		if hasGap { // the redo ends at the switch unless a command follows
+			s.submit("erp", "product", &event.Product{SKU: "cap", Price: state.One, Currency: "EUR"})
+		}
+
+		restored, report := s.restore(to, replay.Continuation{})
+		page, _ := core.BinlogPageOf(restored.cores[int(s.parts[0].Config.ShardOfPartition(mirror))%groups], mirror, "")
+		_, isOriginalOpen := core.BinlogPageOf(restored.cores[s.findReader()], partition, "")
+		if (page == nil) != hasGap || hasGap && !isOriginalOpen || (report.UnreadPartitions == 1) != hasGap {
+			t.Errorf("gap %t: mirror's page %v, original open %t, %d unread partitions; want a switch only without a gap",
+				hasGap, page, isOriginalOpen, report.UnreadPartitions)
+		}
 	}
 }
 
