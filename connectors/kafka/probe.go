@@ -39,7 +39,7 @@ func (p *Probe) ListBrokers(ctx context.Context) ([]int32, error) {
 }
 
 // A ping is larger than an Ethernet packet, so that a link with a wrong MTU counts as broken. Its padding is a tagged
-// field that the protocol does not define, which brokers ignore.
+// field that the protocol does not define, which brokers ignore. The response is small.
 const (
 	paddingTag   = 9999
 	paddingBytes = 2000

@@ -114,6 +114,7 @@ func TestLeaderWithoutKafkaHandsOverAndGetsNothingBack(t *testing.T) {
 	})
 	r.spread(3)
 	probes[0].isCut.Store(true)
+	r.nodes[0].awaitAlarm("kafka_link_broken", true)
 	eventually(t, "other leaders", func() bool { return r.countLedGroups(1)+r.countLedGroups(2) == 3 })
 	// The balancers of the other nodes run about once for every two pings.
 	pings, before := probes[1].pings.Load(), givenBack.Load()
@@ -121,7 +122,6 @@ func TestLeaderWithoutKafkaHandsOverAndGetsNothingBack(t *testing.T) {
 	if givenBack.Load() > before {
 		t.Error("node 1 was given a group, although it does not reach Kafka")
 	}
-	r.nodes[0].awaitAlarm("kafka_link_broken", true)
 	r.nodes[1].awaitAlarm("", true)
 	probes[0].isCut.Store(false)
 	r.nodes[0].awaitAlarm("", true)

@@ -32,9 +32,16 @@ func startForFailover(t *testing.T, groups int, configure func(cfg *Config)) *ri
 	return r
 }
 
-func (r *running) mustSwitch() connectors.SwitchReport {
+func (r *running) mustSwitch() {
 	r.t.Helper()
-	report, err := r.switchKafka(connectors.SwitchRequest{})
+	if _, err := r.switchKafka(connectors.SwitchRequest{}); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+func (r *running) mustDryRun() connectors.SwitchReport {
+	r.t.Helper()
+	report, err := r.switchKafka(connectors.SwitchRequest{DryRun: true})
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -123,7 +130,8 @@ func TestSwitchAndFailBack(t *testing.T) {
 				mirrored := total - 4
 				produceMore(time.Now())
 				r.restartOn(startMirrorAs(t, cluster, r.broker.Addr(), 1, copyTotals(mirrored)))
-				report := r.nodes[0].mustSwitch()
+				report := r.nodes[0].mustDryRun()
+				r.nodes[0].mustSwitch()
 				if report.Cluster != cluster || findOutput(report, "t.totals").Resent != 4 || len(report.Warnings) > 0 {
 					t.Errorf("switch = %+v; want 4 totals resent to %s", report, cluster)
 				}
@@ -167,7 +175,7 @@ func TestSwitchWarnsOfGapsBeforeTheWindow(t *testing.T) {
 		}
 		return math.MaxInt
 	}))
-	if report := r.nodes[0].mustSwitch(); !strings.Contains(fmt.Sprint(report.Warnings), "may lack some: t.dead-letters") {
+	if report := r.nodes[0].mustDryRun(); !strings.Contains(fmt.Sprint(report.Warnings), "may lack some: t.dead-letters") {
 		t.Errorf("switch = %+v; want a warning about the dead letters", report)
 	}
 }

@@ -81,7 +81,7 @@ func (al *Alarms) listAlarms(ctx context.Context) (list []connectors.Alarm, err 
 		list = append(list, connectors.Alarm{Code: codeKafkaLinkBroken,
 			Message: "these Kafka brokers respond to other nodes, but not to this node: " + strings.Join(brokers, ", "),
 			Action: "check the network path from this node to the brokers, including its MTU; " +
-				"nodes with a working link lead the groups meanwhile"})
+				"if another node reaches more brokers, it takes over this node's groups"})
 	}
 	for _, w := range al.cfg.Warnings {
 		list = append(list, connectors.Alarm{Code: codeInsecure, Message: w, Action: "see docs/operate/security.md"})
