@@ -63,10 +63,16 @@ type PartitionState struct {
 }
 
 // Partitions lists the open input partitions whose positions this group keeps.
-func (c *Core) Partitions() []PartitionState {
+func (c *Core) Partitions() []PartitionState { return listPositions(c, false) }
+
+// ClosedPartitions lists the input partitions that a group has stopped reading, because their topics were removed or
+// replaced.
+func ClosedPartitions(c *Core) []PartitionState { return listPositions(c, true) }
+
+func listPositions(c *Core, closed bool) []PartitionState {
 	all := make([]PartitionState, 0, len(c.inputs.positions))
 	for _, p := range c.inputs.positions {
-		if p.Closed {
+		if p.Closed != closed {
 			continue
 		}
 		s := PartitionState{Partition: p.Partition, Next: p.Next, Events: p.Events, High: p.High, Idle: p.Idle, Gap: p.Gap}

@@ -18,6 +18,7 @@ type Status struct {
 	OutboxBytes int64
 	OutboxAge   state.Time // while this replica leads
 	Partitions  []core.PartitionState
+	Closed      []core.PartitionState
 	Outcomes    map[string]Outcomes // of events, by origin: a partition's name
 	Sources     []SourceStatus      // while this replica leads
 	LogBytes    int64               // since the last snapshot
@@ -76,7 +77,7 @@ func fillCoreStatus(c *core.Core, s *Status) {
 			s.ShardsFrozen++
 		}
 	}
-	s.Partitions = c.Partitions()
+	s.Partitions, s.Closed = c.Partitions(), core.ClosedPartitions(c)
 	s.Outcomes = map[string]Outcomes{}
 	c.VisitCounters(func(origin string, applied, duplicates, deadLetters, ignored int64) {
 		s.Outcomes[origin] = Outcomes{applied, duplicates, deadLetters, ignored}

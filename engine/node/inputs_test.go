@@ -102,6 +102,17 @@ func TestTopicMadeAnew(t *testing.T) {
 	r.ready()
 	expectOnce(t, b.Addr(), "a", 31)
 	eventually(t, "the old partitions closed", func() bool { return len(r.replicas.Group(0).Partitions()) == partitions })
+	var next, applied, replaced int64
+	status, err := r.Status(patient(t))
+	for _, in := range status.Inputs {
+		next, applied = next+in.Next, applied+in.Applied
+		if in.State == "replaced" {
+			replaced++
+		}
+	}
+	if err != nil || next != 31 || applied != 31 || replaced != partitions {
+		t.Errorf("inputs %+v, %v; want 31 records applied from both generations of the topic", status.Inputs, err)
+	}
 	r.mustEnd()
 
 	cfg.OnGap = GapStop // the accepted gap does not come back

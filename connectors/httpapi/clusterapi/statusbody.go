@@ -222,6 +222,7 @@ type InputBody struct {
 	//   - `idle`: No new record has come for 5 seconds.
 	//   - `paused`: 2 MiB are fetched but not applied. Reading resumes automatically.
 	//   - `read by n3`: Node `n3` leads the group that reads the partition. Query `n3` for the state.
+	//   - `replaced`: The topic was re-created or mirrored. This row keeps the offset and counts of its earlier id.
 	//   - `waiting`: The partition is not read yet, because there is no leader or it is not assigned.
 	//   - `waiting: the topic doesn't exist`: The node looks for the topic every 3 seconds.
 	//   - `waiting: the partition has no leader in Kafka`: A new partition's start offset is unknown; this is checked

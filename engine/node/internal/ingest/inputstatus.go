@@ -12,28 +12,43 @@ import (
 // stateRecreated is the state of a topic whose new partitions wait for a command. The cluster's diagnosis matches it.
 const stateRecreated = "stopped: the topic was re-created, or replaced by a mirror"
 
-// DescribeInputs lists the input partitions for the node's status: those that the groups have
-// open, then those that are not read, with the reason. It takes the statuses of this node's replicas, and changes nothing.
+// stateReplaced is the state of a partition whose topic is now read under another id.
+const stateReplaced = "replaced"
+
+// DescribeInputs lists the input partitions for the node's status: those that the groups have open or have replaced,
+// then those that are not read, with the reason.
+// It takes the statuses of this node's replicas, and changes nothing.
 func (in *Inputs) DescribeInputs(local []group.Status) (list []connectors.InputStatus) {
 	groups := in.summaries.completeStatuses(local)
 	index := map[core.Partition]int{} // into list
+	add := func(p *core.PartitionState, state string) {
+		index[p.Partition] = len(list)
+		list = append(list, connectors.InputStatus{Topic: p.Partition.Topic, Name: kafkaName(in.cfg, p.Partition.Topic),
+			Partition: int32(p.Partition.Partition), Next: p.Next, End: -1, Events: p.Events, State: state,
+			TopicID: p.Partition.TopicID})
+	}
 	for _, s := range groups {
 		state := "waiting"
 		if s.Leader != "" && s.Leader != in.cfg.ID {
 			state = "read by " + s.Leader
 		}
 		for _, p := range s.Partitions {
-			status := connectors.InputStatus{Topic: p.Partition.Topic, Name: kafkaName(in.cfg, p.Partition.Topic),
-				Partition: int32(p.Partition.Partition), Next: p.Next, End: -1, Events: p.Events, State: state, TopicID: p.Partition.TopicID}
 			if p.Gap != "" {
-				status.State += ", after a gap " + p.Gap
+				add(&p, state+", after a gap "+p.Gap)
+			} else {
+				add(&p, state)
 			}
-			index[p.Partition] = len(list)
-			list = append(list, status)
 		}
 		for _, src := range s.Sources {
 			if i, ok := index[src.Partition]; ok {
 				list[i].End, list[i].State = src.End, src.State
+			}
+		}
+	}
+	for _, s := range groups { // after the open partitions, so that the first match of a client is the one being read
+		for _, p := range s.Closed {
+			if in.isReplaced(p.Partition) {
+				add(&p, stateReplaced)
 			}
 		}
 	}
@@ -58,6 +73,18 @@ func (in *Inputs) DescribeInputs(local []group.Status) (list []connectors.InputS
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
 	return append(list, in.describeUnread(index)...)
+}
+
+// isReplaced reports whether the topic of a closed partition is still an input, and has another id in Kafka.
+func (in *Inputs) isReplaced(closed core.Partition) bool {
+	t := in.topics.table.Load().findAlias(closed.Topic)
+	if t == nil {
+		return false
+	}
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	info, _ := in.findInfo(t)
+	return info.TopicID != closed.TopicID
 }
 
 func (in *Inputs) describeUnread(open map[core.Partition]int) (list []connectors.InputStatus) {

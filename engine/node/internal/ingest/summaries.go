@@ -142,10 +142,7 @@ func (sm *Summaries) serveSummary(ctx context.Context, q *summaryRequest) (*summ
 	if status.Outcomes == nil || !g.IsVoter() {
 		return nil, fmt.Errorf("%w: group %d is being stopped or replaced on node %s", connectors.ErrUnavailable, q.Group, sm.cfg.ID)
 	}
-	s := &summary{}
-	for _, p := range status.Partitions {
-		s.Partitions = append(s.Partitions, partitionSummary{p.Partition, p.Next, p.Events, p.Gap})
-	}
+	s := &summary{Partitions: summarisePartitions(status.Partitions), Closed: summarisePartitions(status.Closed)}
 	for origin, o := range status.Outcomes {
 		s.Outcomes = append(s.Outcomes, originSummary{origin, o.Applied, o.Duplicates, o.DeadLetters, o.Ignored})
 	}
@@ -182,6 +179,8 @@ type summary struct {
 	// Counted since the start of the node that answers.
 	Records     []recordCount `v:"records"`
 	DeadLetters int64         `v:"dead_letters"`
+
+	Closed []partitionSummary `v:"closed" since:"feature.KafkaFailover"`
 }
 
 type partitionSummary struct {
@@ -189,6 +188,20 @@ type partitionSummary struct {
 	Next      int64          `v:"next"`
 	Events    int64          `v:"events"`
 	Gap       string         `v:"gap"`
+}
+
+func summarisePartitions(states []core.PartitionState) (list []partitionSummary) {
+	for _, p := range states {
+		list = append(list, partitionSummary{p.Partition, p.Next, p.Events, p.Gap})
+	}
+	return list
+}
+
+func expandSummaries(list []partitionSummary) (states []core.PartitionState) {
+	for _, p := range list {
+		states = append(states, core.PartitionState{Partition: p.Partition, Next: p.Next, Events: p.Events, Gap: p.Gap})
+	}
+	return states
 }
 
 type originSummary struct {
@@ -207,9 +220,7 @@ type recordCount struct {
 func (s *summary) toStatus(leader string) group.Status {
 	status := group.Status{Outcomes: map[string]group.Outcomes{}}
 	status.Leader = leader
-	for _, p := range s.Partitions {
-		status.Partitions = append(status.Partitions, core.PartitionState{Partition: p.Partition, Next: p.Next, Events: p.Events, Gap: p.Gap})
-	}
+	status.Partitions, status.Closed = expandSummaries(s.Partitions), expandSummaries(s.Closed)
 	for _, o := range s.Outcomes {
 		status.Outcomes[o.Origin] = group.Outcomes{Applied: o.Applied, Duplicates: o.Duplicates, DeadLetters: o.DeadLetters, Ignored: o.Ignored}
 	}

@@ -78,22 +78,34 @@ func (x *summary) Visit(v state.Visitor) {
 		e.End(e.Fields(5).Structs(e, len(x.Partitions), func(i int) state.Visitable { return &x.Partitions[i] }).
 			Structs(e, len(x.Outcomes), func(i int) state.Visitable { return &x.Outcomes[i] }).Optional(e, x.Topics != nil, x.Topics).
 			Structs(e, len(x.Records), func(i int) state.Visitable { return &x.Records[i] }).Int(x.DeadLetters))
+		if e.Level() >= feature.KafkaFailover {
+			e.End(e.Fields(1).Structs(e, len(x.Closed), func(i int) state.Visitable { return &x.Closed[i] }))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "partitions", &x.Partitions)
 		state.VisitStructs(v, "outcomes", &x.Outcomes)
 		state.VisitOptional(v, "topics", &x.Topics)
 		state.VisitStructs(v, "records", &x.Records)
 		d.Fields(1).Int(&x.DeadLetters)
+		if d.Level() >= feature.KafkaFailover {
+			state.VisitStructs(v, "closed", &x.Closed)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(29).AddStructs(len(x.Partitions), func(i int) state.Visitable { return &x.Partitions[i] }).
 			AddStructs(len(x.Outcomes), func(i int) state.Visitable { return &x.Outcomes[i] }).AddStruct(x.Topics != nil, x.Topics).
 			AddStructs(len(x.Records), func(i int) state.Visitable { return &x.Records[i] })
+		if b.Level() >= feature.KafkaFailover {
+			b.Add(5).AddStructs(len(x.Closed), func(i int) state.Visitable { return &x.Closed[i] })
+		}
 	} else {
 		state.VisitStructs(v, "partitions", &x.Partitions)
 		state.VisitStructs(v, "outcomes", &x.Outcomes)
 		state.VisitOptional(v, "topics", &x.Topics)
 		state.VisitStructs(v, "records", &x.Records)
 		v.Int("dead_letters", &x.DeadLetters)
+		if v.Level() >= feature.KafkaFailover {
+			state.VisitStructs(v, "closed", &x.Closed)
+		}
 	}
 }
 
