@@ -141,8 +141,8 @@ func (sw *Switcher) runSwitch(ctx context.Context, q *connectors.SwitchRequest) 
 	case isWritten:
 		report.Warnings = append(report.Warnings, errMirrorRuns.Error())
 	}
-	report.Inputs, report.Warnings = inputs.inputs, append(report.Warnings, inputs.warnings...)
-	if len(inputs.inputs) > 0 && len(outputs.groups) == 0 {
+	report.Inputs, report.Warnings = inputs.listInputs(), append(report.Warnings, inputs.warnings...)
+	if len(report.Inputs) > 0 && len(outputs.groups) == 0 {
 		report.Warnings = append(report.Warnings, "all groups already deliver to this Kafka, so no output was compared or resent")
 	}
 	answers, err := sw.outputs.switchGroups(ctx, outputs, q.DryRun, inputs.hasMoves)

@@ -83,9 +83,7 @@ func (s *inputSurvey) checkTopics(names []string) error {
 
 // inputPlan is where the replaced partitions continue in a mirror.
 type inputPlan struct {
-	inputs   []connectors.ResumedInput
-	controls []core.Control   // one for each of inputs
-	replaced []core.Partition // likewise
+	placings []*placing
 	warnings []string
 	hasMoves bool
 }
@@ -150,15 +148,21 @@ func (im *InputMover) planSwitch(ctx context.Context, m *mirrorReader, starts ma
 			plan.warnings = append(plan.warnings, fmt.Sprintf("%s partition %d is empty in the mirror, and it is not known "+
 				"up to which time its records were applied; resend only records that have ids", p.id.Topic, p.id.Partition))
 		}
-		plan.inputs, plan.controls = append(plan.inputs, p.input), append(plan.controls, p.makeControl())
-		plan.replaced = append(plan.replaced, p.old.Partition)
 	}
+	plan.placings = placings
 	return plan, errors.Join(faults...)
+}
+
+func (plan *inputPlan) listInputs() (inputs []connectors.ResumedInput) {
+	for _, p := range plan.placings {
+		inputs = append(inputs, p.input)
+	}
+	return inputs
 }
 
 // hasOpenEnds reports whether the mirror may lack applied records of some partition.
 func (plan *inputPlan) hasOpenEnds() bool {
-	return slices.ContainsFunc(plan.inputs, func(in connectors.ResumedInput) bool {
+	return slices.ContainsFunc(plan.listInputs(), func(in connectors.ResumedInput) bool {
 		return in.Method == connectors.ResumeBehind || in.Method == connectors.ResumeByTime
 	})
 }
@@ -166,19 +170,22 @@ func (plan *inputPlan) hasOpenEnds() bool {
 // hasSameOffsets reports whether two plans have found the same places. Records that producers write to the mirror
 // directly change none of those.
 func (plan *inputPlan) hasSameOffsets(other *inputPlan) bool {
-	return slices.EqualFunc(plan.inputs, other.inputs, func(a, b connectors.ResumedInput) bool {
+	return slices.EqualFunc(plan.listInputs(), other.listInputs(), func(a, b connectors.ResumedInput) bool {
 		return a.Offset == b.Offset || a.Method == connectors.ResumeGiven || a.Method == connectors.ResumeUnread
 	})
 }
 
 // applyPlan opens the successors of the replaced partitions.
 func (im *InputMover) applyPlan(ctx context.Context, plan *inputPlan) error {
-	for i, old := range plan.replaced {
-		if err := im.copyBinlogRun(ctx, old, *plan.controls[i].Partition); err != nil {
+	var controls []core.Control
+	for _, p := range plan.placings {
+		open := p.makeControl()
+		if err := im.copyBinlogRun(ctx, p.old.Partition, *open.Partition); err != nil {
 			return err
 		}
+		controls = append(controls, open)
 	}
-	return im.applyControls(ctx, plan.controls)
+	return im.applyControls(ctx, controls)
 }
 
 func (im *InputMover) findGroup(p core.Partition) int {
