@@ -54,6 +54,8 @@ type Report struct {
 	FailedRedrives int
 	// UnreadPartitions counts the partitions whose records the archive lacks in part. Later commands have overtaken them.
 	UnreadPartitions int
+	// UnswitchedPartitions counts those of them whose switch to a Kafka mirror was therefore not redone.
+	UnswitchedPartitions int
 }
 
 // Continue begins a new incarnation at the cut, and brings it up to what must not be lost. Afterwards the stores are a

@@ -123,6 +123,9 @@ func TestKafkaSwitchAfterTheCut(t *testing.T) {
 		restored, report := s.restore(to, replay.Continuation{})
 		page, _ := core.BinlogPageOf(restored.cores[int(s.parts[0].Config.ShardOfPartition(mirror))%groups], mirror, "")
 		_, isOriginalOpen := core.BinlogPageOf(restored.cores[s.findReader()], partition, "")
+		if report.UnswitchedPartitions != report.UnreadPartitions {
+			t.Errorf("gap %t: %+v; want the unread partition reported as not switched", hasGap, report)
+		}
 		if (page == nil) != hasGap || hasGap && !isOriginalOpen || (report.UnreadPartitions == 1) != hasGap {
 			t.Errorf("gap %t: mirror's page %v, original open %t, %d unread partitions; want a switch only without a gap",
 				hasGap, page, isOriginalOpen, report.UnreadPartitions)

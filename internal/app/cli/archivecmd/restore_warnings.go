@@ -104,6 +104,10 @@ func (r *restoreRun) warnOfRedo(result *restore.Result) {
 			"so they are applied after API commands that originally came later",
 			ui.Plural(redo.UnreadPartitions, "partition"))
 	}
+	if redo.UnswitchedPartitions > 0 {
+		r.warnf("the switch of %s to a Kafka mirror was not repeated, because the archive is missing earlier records; "+
+			"run 'cluster switch-kafka' once the cluster is running", ui.Plural(redo.UnswitchedPartitions, "partition"))
+	}
 	if result.OutboxBytes > largeOutboxBytes {
 		r.warnf("the restored cluster must first deliver %s, up to %s: give its nodes that much more memory, and expect new input to wait",
 			ui.Plural(result.OutboxRecords, "record"), ui.FormatBytes(result.OutboxBytes))
