@@ -284,6 +284,7 @@ const (
 // it.
 const (
 	ArchiveMarks    = 8 // the archive records upload progress in new objects instead of overwriting one object
+	BrokenPromises  = 8 // reports count every broken promise, and only against the location that broke it
 	CartLines       = 8 // a cart removal without a quantity removes the whole line
 	CountEvidence   = 8 // a tag that an RFID count misses is judged by the read rate and by earlier counts
 	CustomerZones   = 8 // a time zone in a customer's events decides their quiet hours
@@ -292,19 +293,26 @@ const (
 	ExitEvidence    = 8 // an exit read is judged by its signal, the tag's history and the location's POS delay
 	KafkaFailover   = 8 // the cluster can resume on a mirror of its Kafka topics, and a gap can be accepted once
 	LineRows        = 8 // a record with some of an order's lines leaves the other lines in place
+	LineIdentity    = 8 // an edit tells apart lines of one SKU, and bundle components from separately sold lines
 	LinkReports     = 8 // nodes report which peers and Kafka brokers they reach, and leadership moves accordingly
+	MinorUnits      = 8 // discounts are prorated in whole minor units of the currency, and voids and credit notes lower sales
+	OptimalSplits   = 8 // the split of an order is found by a bounded search among all locations
 	PackedLanes     = 8 // the counters of the lanes between shards share rows, which makes messages between groups cheaper
+	Parcels         = 8 // an order lists its shipments and returns
 	PlainTexts      = 8 // some stored texts, such as the details of dead letters, have clearer wording
 	PurchaseSteps   = 8 // customers with many recent purchases are merged, split and erased in short steps
 	ResponseModels  = 8 // each action rule learns who responds, and offers explore with a recorded probability
 	Retention       = 8 // inactive customers expire after the retention periods of the identity policy
 	RisingDemand    = 8 // replenishment proposals follow demand that rises
+	ReturnChecks    = 8 // damaged returns are not sold again, and a return waits for its shipment
 	ScanPauses      = 8 // a visit continues through the pauses in which a phone does not scan for beacons
 	SharedGTINs     = 8 // two products with the same GTIN raise an alert
 	SharedPositions = 8 // distinct changes at the same database log position are not treated as duplicates
 	ShelfSummaries  = 8 // an SKU with many inventory positions records their latest change, so the list index need not read them
+	ShortfallRanks  = 8 // a shortfall takes units from the reservations that lose least
 	SmallestHost    = 8 // a login's new identifiers join the one with the smallest key at once, which saves messages
 	StyleInterest   = 8 // interest in a style counts for the style's variants
 	Subjects        = 8 // activity, consent, traits and erasure apply only to the person whom an event is about
 	UnpausedWalks   = 8 // background scans of customers, products and counted items do not pause during a replay or backlog
+	WholeOrders     = 8 // a later sourcing attempt considers the parcels that the order already has
 )
