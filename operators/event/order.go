@@ -175,6 +175,9 @@ type AllocationDecided struct {
 	More bool `v:"more" since:"feature.LargeShipments" rare:"true"`
 	// The record's page number within the attempt, from 0. Only page 0 has the cost.
 	Page int64 `v:"page" since:"feature.LargeShipments" rare:"true"`
+	// The locations at which the units join the order's unpicked parcel or pickup. Only page 0 lists them. See
+	// docs/reference/features/order-sourcing.md#later-decisions.
+	Joins []string `v:"joins" since:"feature.WholeOrders" rare:"true"`
 }
 
 // DecidedLine is the outcome for one line. Quantities of parts sum to what is

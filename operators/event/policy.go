@@ -175,6 +175,9 @@ type AllocationPolicy struct {
 
 	// Adds the opportunity cost of scarce units to the sourcing cost; see docs/reference/features/bid-prices.md.
 	BidPrices *BidPricePolicy `v:"bid_prices" since:"feature.BidPrices" rare:"true"`
+	// How many offers (one SKU at one location) the search for the cheapest split may examine; up to 5,000,000. 0 means
+	// 500,000, which takes about 2 ms. See docs/reference/features/order-sourcing.md#splits.
+	SplitSearchBudget int64 `v:"split_search_budget" since:"feature.OptimalSplits" rare:"true"`
 }
 
 // AllocationRule forbids a place to an order, or makes a parcel from it more expensive,

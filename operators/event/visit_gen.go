@@ -4476,11 +4476,14 @@ func (x *AllocationDecided) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Order).Int(x.Attempt).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).Struct(e, &x.Origin).
 			Struct(e, &x.Cost).String(x.Because).Int(x.Candidate).Struct(e, &x.Policy))
-		if e.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0 || x.More || x.Page != 0) {
+		if e.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0 || x.More || x.Page != 0 || len(x.Joins) > 0) {
 			e.End(e.Fields(1).Structs(e, len(x.Deliveries), func(i int) state.Visitable { return &x.Deliveries[i] }))
 		}
-		if e.Level() >= feature.LargeShipments && (x.More || x.Page != 0) {
+		if e.Level() >= feature.LargeShipments && (x.More || x.Page != 0 || len(x.Joins) > 0) {
 			e.End(e.Fields(2).Bool(x.More).Int(x.Page))
+		}
+		if e.Level() >= feature.WholeOrders && (len(x.Joins) > 0) {
+			e.End(e.Fields(1).Strings(e, x.Joins))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Order).Int(&x.Attempt)
@@ -4495,14 +4498,20 @@ func (x *AllocationDecided) Visit(v state.Visitor) {
 		if d.Level() >= feature.LargeShipments && d.VisitsRare(false) {
 			d.Fields(2).Bool(&x.More).Int(&x.Page)
 		}
+		if d.Level() >= feature.WholeOrders && d.VisitsRare(false) {
+			state.VisitStrings(v, "joins", &x.Joins)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(48+len(x.Order)+len(x.Because)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).AddStruct(true, &x.Origin).
 			AddStruct(true, &x.Cost).AddStruct(true, &x.Policy)
-		if b.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0 || x.More || x.Page != 0) {
+		if b.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0 || x.More || x.Page != 0 || len(x.Joins) > 0) {
 			b.Add(5).AddStructs(len(x.Deliveries), func(i int) state.Visitable { return &x.Deliveries[i] })
 		}
-		if b.Level() >= feature.LargeShipments && (x.More || x.Page != 0) {
+		if b.Level() >= feature.LargeShipments && (x.More || x.Page != 0 || len(x.Joins) > 0) {
 			b.Add(10)
+		}
+		if b.Level() >= feature.WholeOrders && (len(x.Joins) > 0) {
+			b.Add(5).AddStrings(x.Joins)
 		}
 	} else {
 		v.String("order", &x.Order)
@@ -4513,12 +4522,15 @@ func (x *AllocationDecided) Visit(v state.Visitor) {
 		v.String("because", &x.Because)
 		v.Int("candidates", &x.Candidate)
 		state.VisitStruct(v, "policy", &x.Policy)
-		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, len(x.Deliveries) > 0 || x.More || x.Page != 0) {
+		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, len(x.Deliveries) > 0 || x.More || x.Page != 0 || len(x.Joins) > 0) {
 			state.VisitStructs(v, "deliveries", &x.Deliveries)
 		}
-		if v.Level() >= feature.LargeShipments && state.VisitsRare(v, x.More || x.Page != 0) {
+		if v.Level() >= feature.LargeShipments && state.VisitsRare(v, x.More || x.Page != 0 || len(x.Joins) > 0) {
 			v.Bool("more", &x.More)
 			v.Int("page", &x.Page)
+		}
+		if v.Level() >= feature.WholeOrders && state.VisitsRare(v, len(x.Joins) > 0) {
+			state.VisitStrings(v, "joins", &x.Joins)
 		}
 	}
 }
@@ -5056,8 +5068,11 @@ func (x *AllocationPolicy) Visit(v state.Visitor) {
 		if e.Level() >= feature.Pickups {
 			e.End(e.Fields(2).Int(int64(x.PickupPreparation)).Int(int64(x.PickupWindow)))
 		}
-		if e.Level() >= feature.BidPrices && (x.BidPrices != nil) {
+		if e.Level() >= feature.BidPrices && (x.BidPrices != nil || x.SplitSearchBudget != 0) {
 			e.End(e.Fields(1).Optional(e, x.BidPrices != nil, x.BidPrices))
+		}
+		if e.Level() >= feature.OptimalSplits && (x.SplitSearchBudget != 0) {
+			e.End(e.Fields(1).Int(x.SplitSearchBudget))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(12).Int((*int64)(&x.ShippingPerParcel)).Int((*int64)(&x.ShippingPerKM)).Int((*int64)(&x.SplitPerParcel)).Int((*int64)(&x.HandlingPerUnit)).
@@ -5082,6 +5097,9 @@ func (x *AllocationPolicy) Visit(v state.Visitor) {
 		if d.Level() >= feature.BidPrices && d.VisitsRare(false) {
 			state.VisitOptional(v, "bid_prices", &x.BidPrices)
 		}
+		if d.Level() >= feature.OptimalSplits && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.SplitSearchBudget)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(143+len(x.ReturnsTo)+len(x.DepletionAlerts)).AddStructs(len(x.Pools), func(i int) state.Visitable { return &x.Pools[i] }).
 			AddStructs(len(x.Franchises), func(i int) state.Visitable { return &x.Franchises[i] }).
@@ -5098,8 +5116,11 @@ func (x *AllocationPolicy) Visit(v state.Visitor) {
 		if b.Level() >= feature.Pickups {
 			b.Add(18)
 		}
-		if b.Level() >= feature.BidPrices && (x.BidPrices != nil) {
+		if b.Level() >= feature.BidPrices && (x.BidPrices != nil || x.SplitSearchBudget != 0) {
 			b.Add(5).AddStruct(x.BidPrices != nil, x.BidPrices)
+		}
+		if b.Level() >= feature.OptimalSplits && (x.SplitSearchBudget != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.Decimal("shipping_per_parcel", &x.ShippingPerParcel)
@@ -5135,8 +5156,11 @@ func (x *AllocationPolicy) Visit(v state.Visitor) {
 			v.Time("pickup_preparation_us", &x.PickupPreparation)
 			v.Time("pickup_window_us", &x.PickupWindow)
 		}
-		if v.Level() >= feature.BidPrices && state.VisitsRare(v, x.BidPrices != nil) {
+		if v.Level() >= feature.BidPrices && state.VisitsRare(v, x.BidPrices != nil || x.SplitSearchBudget != 0) {
 			state.VisitOptional(v, "bid_prices", &x.BidPrices)
+		}
+		if v.Level() >= feature.OptimalSplits && state.VisitsRare(v, x.SplitSearchBudget != 0) {
+			v.Int("split_search_budget", &x.SplitSearchBudget)
 		}
 	}
 }

@@ -62,7 +62,7 @@ func suite(t testing.TB) *operatortest.Suite {
 		Print: map[string][]string{
 			"stock.level":         {},
 			"stock.alert":         {"kind", "sku", "location", "expected", "found"},
-			"allocation.decided":  {"order", "attempt", "because", "cost.total", "policy.version", "lines.line", "lines.outcome", "lines.reason", "lines.parts", "deliveries"},
+			"allocation.decided":  {"order", "attempt", "because", "cost.total", "policy.version", "lines.line", "lines.outcome", "lines.reason", "lines.parts", "deliveries", "joins"},
 			"allocation.failed":   {"order", "attempt", "because", "policy.version", "lines.line", "lines.outcome", "lines.reason"},
 			"allocation.released": {"order", "attempt", "reason", "lines.line", "lines.parts"},
 		},

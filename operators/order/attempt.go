@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/explanation"
@@ -36,6 +37,9 @@ type attempt struct {
 	explained   bool            // this call has written the plan's facts
 	compared    int64           // how many plans were compared
 	missingSets map[int64]int64 // by the line of a bundle: how many of it are not to be had
+
+	earlier      sourcing.Earlier // valid if the market has it
+	omitsParcels bool             // a limit has kept some out of earlier
 
 	tallied bool  // used is up to date
 	used    []int // see [attempt.usedPlaces]
@@ -82,9 +86,12 @@ func (a *attempt) fillRequest(undecided sourcing.Undecided) {
 	r.HoldsUnits, r.Store, r.Preferred = a.holdsUnits(), x.Store, a.running.Preferred
 	r.Started, r.Now = h.Started, cmp.Or(a.running.Now, h.Started)
 	r.MayBeRejected, r.CapacitiesAsked = h.Attempt > 1, h.Phase != orderrow.Asking
-	r.Move = nil
+	r.Move, r.Earlier = nil, nil
 	if a.running.Move != nil {
 		a.narrowToMove(a.running.Move)
+	}
+	if h.Attempt > 1 && a.level >= feature.WholeOrders {
+		a.describeEarlier()
 	}
 }
 
@@ -137,6 +144,9 @@ func (a *attempt) fillSearch() {
 	if m.Move != nil {
 		pin(m.Move.To)
 	}
+	for i := 0; m.Earlier != nil && i < len(m.Earlier.Open); i++ {
+		pin(m.Earlier.Open[i].Location)
+	}
 	for i := range a.skus {
 		s := &a.skus[i]
 		s.Survey = s.resource.Survey
@@ -170,15 +180,6 @@ func (a *attempt) ReadCapacity(key string) (parcels *event.Available, claimed bo
 func (a *attempt) ReadLoads(key string) (loads placeset.Loads, isAsked bool) {
 	r, isAsked := a.rows.ReadResource(orderrow.KindCapacity + key)
 	return r.Loads, isAsked
-}
-
-// IsRejectedBy implements [sourcing.Order].
-func (a *attempt) IsRejectedBy(location string) bool {
-	if m := a.running.Move; m != nil && m.Author == "" && a.rows.ReadProgress(location).Blamed > 0 { // it is overdue itself
-		return true
-	}
-	r := a.rejections.Stored(a.c, location)
-	return r != nil && !(r.IsMove && (a.running.Readmits || location == a.running.Preferred))
 }
 
 // HasOwnParcel implements [sourcing.Order].

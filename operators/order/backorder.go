@@ -13,18 +13,25 @@ import (
 // maxToldRejections bounds what a backorder tells its SKU. What it leaves out may cost a needless decision, but never a unit.
 const maxToldRejections = 16
 
-// describeWait returns the terms by which SKUs tell whether the order could take a unit.
-func (c *call) describeWait(rejections operators.Table[orderrow.Rejection]) *event.BackorderTerms {
+// describeWait returns the terms by which an SKU tells whether the order could take a unit. last is what this call has
+// told another SKU, or nil.
+func (c *call) describeWait(
+	rejections operators.Table[orderrow.Rejection], sku string, last *event.BackorderTerms,
+) *event.BackorderTerms {
 	if c.level < feature.FittingWakes {
 		return nil
+	}
+	if last != nil && (c.level < feature.WholeOrders || !rejections.HasRows(c.c)) {
+		return last
 	}
 	h := &c.head
 	r := sourcing.Request{KnownBuyer: h.Known, LineCount: h.Lines, IsReservation: h.IsReservation()}
 	h.ReadTerms(&r.Terms)
 	rejecting := rejections.FirstKeys(c.c, "", maxToldRejections)
-	if h.ReadExtras().WasMoved() { // a place that units were moved away from may still supply them
-		rejecting = slices.DeleteFunc(rejecting, func(location string) bool { return rejections.Stored(c.c, location).IsMove })
-	}
+	rejecting = slices.DeleteFunc(rejecting, func(location string) bool {
+		r := rejections.Stored(c.c, location) // a place that units were moved away from may still supply them
+		return !r.IsOfWholeOrder() && !slices.Contains(r.SKUs, sku)
+	})
 	return r.DescribeWait(rejecting)
 }
 

@@ -78,6 +78,12 @@ func (a *attempt) describeSources() string {
 	case a.running.Preferred != "" && len(used) == 1 && a.market.Places[used[0]].Location == a.running.Preferred:
 		return "where its voided shipment is"
 	}
+	if len(used) == 1 && a.market.Places[used[0]].Joins {
+		return "added to the order's unpicked parcel"
+	}
+	if len(used) == 1 && a.market.IsLaterParcel() {
+		return "cheapest with stock for a further parcel"
+	}
 	if len(used) > 1 {
 		if a.market.NearestWithAll() < 0 && !a.market.Rest().HasWhole {
 			return fmt.Sprintf("split over %d places, none has all", len(used))

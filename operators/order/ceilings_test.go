@@ -80,12 +80,13 @@ func TestCutBidPriceIsCounted(t *testing.T) {
 	}
 }
 
-// Each place has one unit. More than three are chosen greedily, but a split of four units is still exact. A cancellation
-// leaves the line more former places than it keeps only for the largest order.
+// Each place has one unit. A split of four units is exact without any budget. A cancellation leaves the line more
+// former places than it keeps only for the largest order.
 func TestSplitsAndFormerPlacesAreCounted(t *testing.T) {
 	for _, units := range []int64{4, 5, 9} {
 		rig := bigShop(t, 0, 0)
 		describeRow(func(eventType string, e state.Visitable) { tell(t, rig, eventType, e) }, 10, 0, 1, "A")
+		tell(t, rig, "policy.published", newAllocationPolicy(func(p *event.AllocationPolicy) { p.SplitSearchBudget = 1 }))
 		decideIn(t, rig, newOrder("O1", event.Line{SKU: "A", Quantity: units}))
 		tell(t, rig, "order.cancelled", &event.OrderCancelled{Order: "O1"})
 		wantForgotten(t, rig, "uncompared_splits", units > 4)

@@ -148,6 +148,9 @@ func (w *chainWorld) checkOrder(o *event.OrderPlaced, larger *largeSplits) (faul
 	if fault := want.checkReason(from, got.Because); fault != "" {
 		faultf("%s", fault)
 	}
+	if want.isKnown && got.Cost.Total != want.cost && readDecision(w.t, w.rig, o.Order).Optimality == explanation.Proven {
+		faultf("%v serve for %s, which is called optimal; want %s", from, got.Cost.Total, want.cost)
+	}
 	if want.isKnown && want.filled > sourcing.MaxExactUnits && want.cost < want.singleCost {
 		larger.add(got.Cost.Total, want.cost)
 	}

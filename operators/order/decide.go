@@ -68,6 +68,7 @@ type outcome struct {
 	isCounted          bool // for reports
 	servesWithoutStock bool
 	dates              []event.Delivery
+	joins              []string // see [event.AllocationDecided]
 }
 
 // maxInline is the number of effects above which a decision leaves backorders and parked events to
@@ -115,6 +116,9 @@ func (d *decision) decideAttempt(a *attempt) {
 		d.writeWithoutStock()
 	}
 	d.writeParcels()
+	if a.market.Earlier != nil {
+		d.joins = d.joinParcels()
+	}
 	if a.market.IsDated() || a.extras.Pickup != nil {
 		d.writeDeliveries()
 	}
@@ -263,7 +267,7 @@ func (d *decision) publishDecision() {
 	e.Order, e.Attempt, e.Lines, e.Cost, e.Because, e.Candidate = d.c.Key(), d.head.Attempt, d.lines, d.row.Cost, d.row.Because, d.compared
 	e.Origin = event.Origin{Channel: d.head.Channel, Location: d.head.Location, Staff: d.head.Staff}
 	e.Policy = event.PolicyRef{Name: policy.NameAllocation, Version: d.row.Policy}
-	e.Deliveries = d.dates
+	e.Deliveries, e.Joins = d.dates, d.joins
 	rest := d.splitRecord(e)
 	d.row.ID = d.emitRecord(e)
 	for rest != nil {
@@ -343,9 +347,7 @@ func (d *decision) finishAttempt(expires, due state.Time) {
 	}
 	var terms *event.BackorderTerms
 	for i := range d.waiting {
-		if terms == nil {
-			terms = d.shared.describeWait(d.rejections)
-		}
+		terms = d.shared.describeWait(d.rejections, d.waiting[i].SKU, terms)
 		d.waiting[i].Terms = terms
 		d.AskBackorder.Emit(d.c, d.waiting[i].SKU, &d.waiting[i])
 	}

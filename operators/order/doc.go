@@ -5,7 +5,7 @@
 // The other children have one job each:
 //
 //   - terms says what an order asks for, and whether a known number is a retry, an edit or a conflict.
-//   - sourcing prices the places that could serve it, and chooses among them.
+//   - sourcing prices the places that could serve it, and chooses among them. split is its search for the cheapest set.
 //   - explanation packs the reasons for a decision, and expands them.
 //   - intake recognises repeated events, and parks those that must wait.
 //   - importmark says whether an imported row is new, known or a conflict.
@@ -33,7 +33,8 @@
 // Every call works on an [Order] (order.go), which lists the parts that do this work.
 // Later events enter through fulfilment.go. Cancellations are in cancel.go, shipments in shipment.go and void.go,
 // returns in returns.go, and new versions in version.go and edit.go. A rejection, a shortfall or new supply starts
-// another attempt for the affected units only (reallocate.go). A missed deadline (watch.go, overdue.go) or a person
+// another attempt for the affected units only (reallocate.go, rejection.go), which may join the order's other parcels
+// (earlier.go). A missed deadline (watch.go, overdue.go) or a person
 // (intervene.go) starts one that gives nothing up before it has found another place (move.go).
 //
 // What only some orders use has a file each, and is switched on by the head's [orderrow.Extras]: bundle.go, pickup.go, tostore.go,

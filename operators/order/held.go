@@ -204,14 +204,14 @@ func (a *attempt) findOwnParcel(location string) string {
 	return ""
 }
 
-// sumHeldAt returns the held units at a location, by the earlier attempt that has named them.
+// sumHeldAt returns the held units at a location, by the earlier attempt whose parcel has them.
 func (a *attempt) sumHeldAt(location string) map[int64]int64 {
 	units := map[int64]int64{}
 	for i := range a.skus {
 		for _, l := range a.skus[i].lines {
 			for _, h := range l.Held {
 				if attempt := h.DecidedBy(); h.Location == location && attempt > 0 && attempt < a.head.Attempt {
-					units[attempt] += h.Quantity
+					units[findParcelOwner(a.c, a.parcels, attempt, location)] += h.Quantity
 				}
 			}
 		}

@@ -100,8 +100,9 @@ func (d *decision) rememberMove(m *orderrow.Move, reason string) {
 	x := d.head.EditExtras()
 	x.MovedAt = cmp.Or(x.MovedAt, operators.Present(d.c))
 	for _, location := range m.From {
-		if d.rejections.Stored(d.c, location) == nil {
-			d.rejections.Set(d.c, location, orderrow.Rejection{Attempt: d.head.Attempt - 1, Reason: reason, IsMove: true})
+		if r, isKnown := d.rejections.Get(d.c, location); !isKnown || len(r.SKUs) > 0 {
+			r.Attempt, r.Reason, r.IsMove = d.head.Attempt-1, reason, true
+			d.rejections.Set(d.c, location, r)
 		}
 	}
 	if m.To == "" {

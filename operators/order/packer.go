@@ -163,7 +163,7 @@ func (k *packer) reserveAtStore(l *orderrow.Line, units, decision int64) {
 	k.head.Reserved += units
 	k.isAwaited = true
 	// Whatever ends the part takes it out of the store's parcel, if the same decision has one there.
-	row := orderrow.ParcelRow(decision, part.Location)
+	row := orderrow.ParcelRow(findParcelOwner(k.c, k.book.parcels, decision, part.Location), part.Location)
 	switch parcel, isLimited := k.book.parcels.Get(k.c, row); {
 	case isLimited && parcel.Reserved == 0 && !parcel.Shipped: // it has given its capacity back
 		k.book.parcels.Delete(k.c, row)

@@ -36,18 +36,26 @@ func (ra *reallocator) applyRejection(p *intake.Parked) error {
 	}
 	at := func(r *orderrow.ReservedPart) bool { return r.Location == p.Location }
 	u, released := ra.releaser.newReleaseBatch(), ra.totals.newTotal(trade.OutcomeReleased)
+	var skus []string
 	for i := range lines {
 		l := &lines[i]
 		units := given[i].Quantity
 		if len(p.Lines) == 0 {
 			units = l.Reserved()
 		}
+		var gone int64 // units that have left the location, perhaps while the rejection was on its way
+		if ra.level >= feature.WholeOrders {
+			gone = l.FormerAt(p.Location)
+		}
 		got := u.takeParts(l, units, true, at)
 		l.AddFormer(ra.c, u.taken, false)
-		if got < units && len(p.Lines) > 0 {
+		if got+gone < units && len(p.Lines) > 0 {
 			return operators.Rejectf(CodeRejectExceeds,
 				"line %d: rejected quantity %d exceeds the quantity %d that is reserved at %s",
 				l.Line, units, got, p.Location)
+		}
+		if got > 0 || len(p.Lines) > 0 {
+			skus = append(skus, l.SKU)
 		}
 		released.addLine(got, l.UnitPrice, l.Decimals)
 		ra.rows.AddDemand(l, got, false)
@@ -55,7 +63,7 @@ func (ra *reallocator) applyRejection(p *intake.Parked) error {
 	if released.sum.Units == 0 {
 		return operators.Rejectf(CodeRejectExceeds, "nothing is reserved at %s", p.Location)
 	}
-	ra.rejections.Set(ra.c, p.Location, orderrow.Rejection{Attempt: ra.head.Attempt, Reason: p.Reason})
+	ra.recordRejection(p, skus)
 	ra.PlaceServed.Emit(ra.c, p.Location, &event.PlaceServed{Location: p.Location, Rejected: true})
 	if ra.level >= feature.UnfoundUnits && intake.MeansNotFound(p.Reason) {
 		u.notFoundAt = p.Time
@@ -220,9 +228,10 @@ func (ra *reallocator) stopWaiting() {
 
 // askBackorders asks for every line that waits.
 func (ra *reallocator) askBackorders() {
-	terms := ra.describeWait(ra.rejections)
+	var terms *event.BackorderTerms
 	for _, l := range ra.rows.ListLines(nil) {
 		if l.Backordered > 0 {
+			terms = ra.describeWait(ra.rejections, l.SKU, terms)
 			ra.AskBackorder.Emit(ra.c, l.SKU, &event.BackorderRequested{Order: ra.c.Key(), SKU: l.SKU, Line: l.Line, Quantity: l.Backordered, Terms: terms})
 		}
 	}

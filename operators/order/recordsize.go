@@ -98,6 +98,9 @@ func weighDelivery(d *event.Delivery) int { return 56 + len(d.Location) + len(d.
 func splitDecision(e *event.AllocationDecided, owner string) (rest *event.AllocationDecided) {
 	const numbers = 256 // of the other fields, with all their headers
 	others := numbers + len(e.Order) + len(owner) + len(e.Because) + len(e.Origin.Channel) + len(e.Origin.Location) + len(e.Origin.Staff)
+	for _, location := range e.Joins {
+		others += weighText(location)
+	}
 	lines, room := countFitting(e.Lines, maxRecordBytes-others, weighDecided)
 	dates, left := countFitting(e.Deliveries, room, weighDelivery)
 	if lines < len(e.Lines) || lines > 0 && left < 0 {
@@ -108,7 +111,7 @@ func splitDecision(e *event.AllocationDecided, owner string) (rest *event.Alloca
 	}
 	rest = new(*e)
 	rest.Lines, rest.Deliveries, rest.Page = e.Lines[lines:], e.Deliveries[dates:], e.Page+1
-	rest.Cost, rest.Candidate = event.Cost{Currency: e.Cost.Currency}, 0
+	rest.Cost, rest.Candidate, rest.Joins = event.Cost{Currency: e.Cost.Currency}, 0, nil
 	e.Lines, e.Deliveries, e.More = e.Lines[:lines], e.Deliveries[:dates], true
 	return rest
 }

@@ -194,7 +194,7 @@ func (u *releaseBatch) updateParcels(change func(p orderrow.Parcel, location str
 			}
 		}
 		for _, at := range places {
-			row := orderrow.ParcelRow(t.attempt, at)
+			row := orderrow.ParcelRow(findParcelOwner(u.c, u.parcels, t.attempt, at), at)
 			if p, limited := u.parcels.Get(u.c, row); limited {
 				p.Reserved -= units[at]
 				u.parcels.Set(u.c, row, change(p, at))

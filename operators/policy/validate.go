@@ -240,6 +240,9 @@ func (k *checker) checkLimits(p *event.AllocationPolicy) {
 	if p.PickupWindow < 0 || p.PickupWindow > maxTTL {
 		k.faultf("pickup_window_us: %d is not between 0 and 365 d", int64(p.PickupWindow))
 	}
+	if p.SplitSearchBudget < 0 || p.SplitSearchBudget > maxSplitBudget {
+		k.faultf("split_search_budget: %d is not between 0 and %d", p.SplitSearchBudget, maxSplitBudget)
+	}
 	if p.Currency != "" && event.CheckCurrency(p.Currency) != nil {
 		k.faultf("currency: %q is not an ISO 4217 code", p.Currency)
 	}
@@ -304,6 +307,10 @@ func (k *checker) checkChannels(field string, channels []string) {
 // Limit (policies): Rules with a condition in the `allocation` policy.
 // Beyond (refusal): The policy is rejected with `policy_invalid`.
 const maxConditions = 32
+
+// Limit (policies): `split_search_budget` of the `allocation` policy.
+// Beyond (refusal): The policy is rejected with `policy_invalid`.
+const maxSplitBudget = 5_000_000
 
 func (k *checker) checkConditionalRules(list []event.AllocationRule, names []string) {
 	if n := len(list); n > maxConditions {

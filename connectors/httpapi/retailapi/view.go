@@ -37,6 +37,7 @@ func (v view) narrowAllocation(whole *event.AllocationDecided) *event.Allocation
 	}
 	part := *whole
 	part.Lines, part.Deliveries = selectServedLines(v, part.Lines, partsOfDecided), v.narrowDeliveries(part.Deliveries)
+	part.Joins = selectItems(part.Joins, func(location *string) bool { return v.HasLocation(*location) })
 	return &part
 }
 

@@ -95,8 +95,13 @@ func checkCostTerms(d *event.AllocationDecided, p *event.Policy) (errs []error) 
 	for _, part := range allocatedParts(d) {
 		from[part.location] = true
 	}
-	parcels := state.Decimal(len(from))
-	if want := p.Allocation.SplitPerParcel * max(parcels-1, 0); d.Cost.Terms.Split != want {
+	parcels := state.Decimal(len(from) - len(d.Joins))
+	splits := max(parcels-1, 0)
+	// If the order has another parcel, the first new one is a split too. The record shows that only if units join it.
+	if len(d.Joins) > 0 || d.Attempt > 1 && d.Cost.Terms.Split > p.Allocation.SplitPerParcel*splits {
+		splits = parcels
+	}
+	if want := p.Allocation.SplitPerParcel * splits; d.Cost.Terms.Split != want {
 		errs = append(errs, fmt.Errorf("policy: order %s in %d parcels costs %s for the split; version %d says %s", d.Order, parcels,
 			d.Cost.Terms.Split, p.Version, want))
 	}
@@ -172,7 +177,7 @@ func checkCandidateCosts(number string, d *explanation.Decision, p *event.Policy
 	row := d.Render(&explanation.Subject{})
 	for i := range row.Places {
 		t := &row.Places[i]
-		if want := p.Allocation.SplitPerParcel; t.Split != want {
+		if want := p.Allocation.SplitPerParcel; t.Split != want && !t.Joins {
 			errs = append(errs, fmt.Errorf("policy: order %s, attempt %d, is decided by version %d, but planned with %s for a split in place of %s",
 				number, d.Attempt, p.Version, t.Split, want))
 		}

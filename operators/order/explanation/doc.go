@@ -33,7 +33,7 @@
 //
 // The currency is 0 for the order's, and otherwise its three letters.
 //
-//	plan     = -2  count name…  compared pruned wanted filled cost  split:price  per-km
+//	plan     = -2-notes  count name…  compared pruned wanted filled cost  split:price  per-km
 //	           places  plans  [-unasked bound]  more [fills cost]  [rules [bids]]
 //	places   = count chosen-index…  run…
 //	run      = length  terms  [why:word]  metres…
@@ -41,6 +41,9 @@
 //	plans    = alone  count {filled cost count place…}…
 //	rules    = count {name:string cost}…  count {place-index rule-index}…
 //	bids     = a uint for each listed place that fills anything, then for each plan of several places
+//
+// notes is 1 if the plan is proven optimal and 2 if it is not, plus 4 if the order has another parcel. A flag of a run's
+// terms says that its places have open parcels.
 //
 // The listed places are in order of location. Neighbours with the same terms form a run, and each place's metres
 // are a difference from the place before. alone is how many of the best candidates are a plan each, which their

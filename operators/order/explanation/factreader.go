@@ -15,6 +15,7 @@ import (
 type factReader struct {
 	b      []byte
 	layout int64
+	notes  int64
 	broken bool
 	last   termList
 }
@@ -22,6 +23,9 @@ type factReader struct {
 func newFactReader(stored []byte) factReader {
 	k := factReader{b: stored}
 	k.layout = k.readInt()
+	if k.layout < layoutCompact {
+		k.layout, k.notes = layoutCompact, layoutCompact-k.layout
+	}
 	if k.layout == layoutCompact || k.layout == layoutSparse {
 		return k
 	}

@@ -25,14 +25,21 @@ type factWriter struct {
 // layoutCompact starts facts from feature.CompactOrders on. The earlier layouts are in legacy_facts.go.
 const layoutCompact = -2
 
-// begin starts new facts in the memory of the last.
-func (f *factWriter) begin(level uint8) {
+// Notes on a plan. They are subtracted from layoutCompact, so that they take no byte of their own.
+const (
+	noteProven = 1 << iota
+	noteNotProven
+	noteLaterParcel
+)
+
+// begin starts new facts in the memory of the last. Levels with an earlier layout have no notes.
+func (f *factWriter) begin(level uint8, notes int64) {
 	f.b, f.layout = f.b[:0], layoutCompact
 	if level < feature.CompactOrders {
 		f.layout = legacyLayout(level)
 	}
 	if f.layout != layoutFull {
-		f.writeInt(f.layout)
+		f.writeInt(f.layout - notes)
 	}
 }
 
@@ -175,6 +182,8 @@ const (
 	flagWhy      = 1 << (7 - iota) // why it is out follows
 	flagUnlisted                   // of an offer: its location follows
 	flagNewPool                    // of an offer: its pool follows
+
+	flagJoins = flagUnlisted // of a place: it has an open parcel
 )
 
 func flagIf(set bool, flag int64) int64 {

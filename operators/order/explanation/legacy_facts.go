@@ -122,3 +122,11 @@ func (w *Writer) listLegacyPlaces(m *sourcing.Market, result *sourcing.Choice) [
 	m.RankPlans()
 	return w.pickPlaces(m.Places, result)
 }
+
+// mayOmitLegacySplit is for the levels that compare only sets of up to three of the best places.
+func mayOmitLegacySplit(m *sourcing.Market, result *sourcing.Choice) bool {
+	const mostCompared = 3 // places of a set
+	hasFewUnits := m.Decimals == 0 && m.Wanted <= sourcing.MaxExactUnits
+	places := len(result.Best.Places)
+	return !hasFewUnits && (places > mostCompared || places > 1 && result.Suppliers > sourcing.MaxCandidates)
+}

@@ -28,7 +28,8 @@ func (f *factWriter) writePlaces(places []sourcing.Place, candidates []sourcing.
 	for metres := int64(0); len(listed) > 0; {
 		p, fills, n := &places[listed[0]], candidates[listed[0]].Fills, countLikePlaces(places, candidates, listed)
 		f.writeInt(int64(n))
-		f.writeTerms(flagIf(p.Why != "", flagWhy), shorten(p.Shipping), int64(p.CapacityPrice), shorten(p.Handling), int64(p.Risk), fills, p.Free)
+		flags := flagIf(p.Why != "", flagWhy) | flagIf(p.Joins, flagJoins)
+		f.writeTerms(flags, shorten(p.Shipping), int64(p.CapacityPrice), shorten(p.Handling), int64(p.Risk), fills, p.Free)
 		if p.Why != "" {
 			f.writeWord(p.Why)
 		}
@@ -45,7 +46,7 @@ func countLikePlaces(places []sourcing.Place, candidates []sourcing.Candidate, l
 	p, fills := &places[listed[0]], candidates[listed[0]].Fills
 	for n, k := range listed {
 		if q := &places[k]; q.Why != "" || candidates[k].Fills != fills || q.Shipping != p.Shipping || q.Handling != p.Handling ||
-			q.CapacityPrice != p.CapacityPrice || q.Risk != p.Risk || q.Free != p.Free {
+			q.CapacityPrice != p.CapacityPrice || q.Risk != p.Risk || q.Free != p.Free || q.Joins != p.Joins {
 			return max(n, 1)
 		}
 	}
@@ -168,6 +169,9 @@ func (k *factReader) readPlaces(places []PlaceTerms, pricePerKM state.Decimal) {
 			t.Metres, t.Distance, t.Shipping = metres, reference.PriceDistance(pricePerKM, metres), lengthen(n[0])
 			t.Capacity, t.Handling, t.Acceptance = state.Decimal(n[1]), lengthen(n[2]), state.Decimal(n[3])
 			t.Fills, t.Free, t.Why = n[4], n[5], why
+			if flags&flagJoins != 0 {
+				t.Joins, t.Distance = true, 0
+			}
 		}
 		places = places[length:]
 	}

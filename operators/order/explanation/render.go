@@ -36,6 +36,14 @@ func (d *Decision) render(h *Subject) (row DecisionRow, listed []PlaceTerms) {
 		return row, nil
 	}
 	k := newFactReader(d.Plan)
+	row.IsLaterParcel = k.notes&noteLaterParcel != 0
+	switch {
+	case d.Failed:
+	case k.notes&noteProven != 0:
+		row.Optimality = Proven
+	case k.notes&noteNotProven != 0:
+		row.Optimality = NotProven
+	}
 	row.Places = make([]PlaceTerms, k.readCount())
 	name := ""
 	for i := range row.Places {
@@ -55,8 +63,10 @@ func (d *Decision) render(h *Subject) (row DecisionRow, listed []PlaceTerms) {
 	k.readRuleCosts(row.Places)
 	k.readOpportunity(row.Places, others)
 	for i := range row.Places {
-		row.Places[i].Split = split
-		row.Places[i].compareWithBest(&best, d.Decimals)
+		if !row.Places[i].Joins {
+			row.Places[i].Split = split
+		}
+		row.Places[i].compareWithBest(&best, &row)
 	}
 	listed = row.Places
 	if k.layout == layoutCompact {
@@ -68,7 +78,7 @@ func (d *Decision) render(h *Subject) (row DecisionRow, listed []PlaceTerms) {
 	}
 	row.Plans = append(row.Plans, others...)
 	for i := range row.Plans {
-		row.Plans[i].deriveTerms(row.Places)
+		row.Plans[i].deriveTerms(row.Places, row.IsLaterParcel)
 	}
 	return row, listed
 }
@@ -94,9 +104,13 @@ func rankPlaces(places []PlaceTerms) (all, candidates []PlaceTerms) {
 }
 
 // compareWithBest computes what a place would cost alone and why it was not chosen.
-func (t *PlaceTerms) compareWithBest(best *sourcing.Plan, decimals int64) {
+func (t *PlaceTerms) compareWithBest(best *sourcing.Plan, row *DecisionRow) {
+	decimals := row.Decimals
 	if t.Fills > 0 {
 		t.Alone = t.Shipping + t.Distance + t.Capacity + t.Acceptance + t.Rules + t.Opportunity + event.Amount(t.Handling, t.Fills, decimals)
+	}
+	if t.Fills > 0 && row.IsLaterParcel {
+		t.Alone += t.Split
 	}
 	switch {
 	case t.Chosen:
@@ -164,7 +178,7 @@ func whyOf(places []PlaceTerms, location string) string {
 
 // deriveTerms splits a plan's total into terms. Only a split's opportunity cost is stored with the plan. The
 // others are kept with the places, and handling is the remainder.
-func (p *PlanCost) deriveTerms(places []PlaceTerms) {
+func (p *PlanCost) deriveTerms(places []PlaceTerms, isLaterParcel bool) {
 	var t event.CostTerms
 	if p.Terms != nil {
 		t, p.Terms = *p.Terms, nil
@@ -179,9 +193,10 @@ func (p *PlanCost) deriveTerms(places []PlaceTerms) {
 		t.Capacity += at.Capacity
 		t.Acceptance += at.Acceptance
 		t.Rules += at.Rules
-		if n > 0 {
+		if n > 0 || isLaterParcel {
 			t.Split += at.Split
-		} else if len(p.Locations) == 1 {
+		}
+		if len(p.Locations) == 1 {
 			t.Opportunity = at.Opportunity
 		}
 	}

@@ -48,7 +48,18 @@ type DecisionRow struct {
 	Decimals int64           `v:"decimals" since:"feature.Decimals"` // of fills and unfilled
 
 	Deliveries []event.Delivery `v:"deliveries" since:"feature.DeliveryServices" rare:"true"`
+
+	// Optimality is [Proven] or [NotProven]. It is empty if nothing was allocated, or if the release that decided did not say.
+	Optimality string `v:"optimality" since:"feature.OptimalSplits" rare:"true"`
+	// IsLaterParcel says that the order had another parcel, so that even a plan's first new parcel costs the split.
+	IsLaterParcel bool `v:"later_parcel" since:"feature.WholeOrders" rare:"true"`
 }
+
+// Values of [DecisionRow.Optimality].
+const (
+	Proven    = "proven"     // no eligible locations fill as much for less
+	NotProven = "not_proven" // the search has reached a limit, so a cheaper split may exist
+)
 
 // PlanCost is one compared plan.
 type PlanCost struct {
@@ -79,6 +90,8 @@ type PlaceTerms struct {
 	Acceptance  state.Decimal       `v:"acceptance"` // per parcel: what its rejections are expected to cost
 	Rules       state.Decimal       `v:"rules"`      // per parcel: the sum of what rules have added
 	Added       []sourcing.RuleCost `v:"added"`
+
+	Joins bool `v:"joins" since:"feature.WholeOrders" rare:"true"` // the order has an unpicked parcel here, which is paid for
 }
 
 // LineExplanation says why one line is served as it is.

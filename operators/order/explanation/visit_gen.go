@@ -52,8 +52,14 @@ func (x *DecisionRow) Visit(v state.Visitor) {
 		if e.Level() >= feature.Decimals {
 			e.End(e.Fields(1).Int(x.Decimals))
 		}
-		if e.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0) {
+		if e.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0 || x.Optimality != "" || x.IsLaterParcel) {
 			e.End(e.Fields(1).Structs(e, len(x.Deliveries), func(i int) state.Visitable { return &x.Deliveries[i] }))
+		}
+		if e.Level() >= feature.OptimalSplits && (x.Optimality != "" || x.IsLaterParcel) {
+			e.End(e.Fields(1).String(x.Optimality))
+		}
+		if e.Level() >= feature.WholeOrders && (x.IsLaterParcel) {
+			e.End(e.Fields(1).Bool(x.IsLaterParcel))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.ID).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Time)).Bool(&x.Failed).String(&x.Because)
@@ -70,14 +76,26 @@ func (x *DecisionRow) Visit(v state.Visitor) {
 		if d.Level() >= feature.DeliveryServices && d.VisitsRare(false) {
 			state.VisitStructs(v, "deliveries", &x.Deliveries)
 		}
+		if d.Level() >= feature.OptimalSplits && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Optimality)
+		}
+		if d.Level() >= feature.WholeOrders && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsLaterParcel)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(86+len(x.ID)+len(x.Because)+len(x.Bound)).AddStruct(true, &x.Policy).AddStruct(true, &x.Origin).AddStruct(true, &x.Cost).
 			AddStructs(len(x.Plans), func(i int) state.Visitable { return &x.Plans[i] }).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] })
 		if b.Level() >= feature.Decimals {
 			b.Add(9)
 		}
-		if b.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0) {
+		if b.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0 || x.Optimality != "" || x.IsLaterParcel) {
 			b.Add(5).AddStructs(len(x.Deliveries), func(i int) state.Visitable { return &x.Deliveries[i] })
+		}
+		if b.Level() >= feature.OptimalSplits && (x.Optimality != "" || x.IsLaterParcel) {
+			b.Add(5 + len(x.Optimality))
+		}
+		if b.Level() >= feature.WholeOrders && (x.IsLaterParcel) {
+			b.Add(1)
 		}
 	} else {
 		v.String("id", &x.ID)
@@ -97,8 +115,14 @@ func (x *DecisionRow) Visit(v state.Visitor) {
 		if v.Level() >= feature.Decimals {
 			v.Int("decimals", &x.Decimals)
 		}
-		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, len(x.Deliveries) > 0) {
+		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, len(x.Deliveries) > 0 || x.Optimality != "" || x.IsLaterParcel) {
 			state.VisitStructs(v, "deliveries", &x.Deliveries)
+		}
+		if v.Level() >= feature.OptimalSplits && state.VisitsRare(v, x.Optimality != "" || x.IsLaterParcel) {
+			v.String("optimality", &x.Optimality)
+		}
+		if v.Level() >= feature.WholeOrders && state.VisitsRare(v, x.IsLaterParcel) {
+			v.Bool("later_parcel", &x.IsLaterParcel)
 		}
 	}
 }
@@ -135,13 +159,22 @@ func (x *PlaceTerms) Visit(v state.Visitor) {
 		e.End(e.Fields(17).String(x.Location).Int(x.Metres).Int(int64(x.Shipping)).Int(int64(x.Distance)).Int(int64(x.Capacity)).Int(int64(x.Split)).
 			Int(int64(x.Handling)).Int(int64(x.Opportunity)).Int(int64(x.Markdown)).Int(x.Fills).Int(int64(x.Alone)).Int(x.Free).Bool(x.Chosen).String(x.Why).
 			Int(int64(x.Acceptance)).Int(int64(x.Rules)).Structs(e, len(x.Added), func(i int) state.Visitable { return &x.Added[i] }))
+		if e.Level() >= feature.WholeOrders && (x.Joins) {
+			e.End(e.Fields(1).Bool(x.Joins))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(16).String(&x.Location).Int(&x.Metres).Int((*int64)(&x.Shipping)).Int((*int64)(&x.Distance)).Int((*int64)(&x.Capacity)).Int((*int64)(&x.Split)).
 			Int((*int64)(&x.Handling)).Int((*int64)(&x.Opportunity)).Int((*int64)(&x.Markdown)).Int(&x.Fills).Int((*int64)(&x.Alone)).Int(&x.Free).Bool(&x.Chosen).
 			String(&x.Why).Int((*int64)(&x.Acceptance)).Int((*int64)(&x.Rules))
 		state.VisitStructs(v, "added", &x.Added)
+		if d.Level() >= feature.WholeOrders && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Joins)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(133+len(x.Location)+len(x.Why)).AddStructs(len(x.Added), func(i int) state.Visitable { return &x.Added[i] })
+		if b.Level() >= feature.WholeOrders && (x.Joins) {
+			b.Add(1)
+		}
 	} else {
 		v.String("location", &x.Location)
 		v.Int("metres", &x.Metres)
@@ -160,6 +193,9 @@ func (x *PlaceTerms) Visit(v state.Visitor) {
 		v.Decimal("acceptance", &x.Acceptance)
 		v.Decimal("rules", &x.Rules)
 		state.VisitStructs(v, "added", &x.Added)
+		if v.Level() >= feature.WholeOrders && state.VisitsRare(v, x.Joins) {
+			v.Bool("joins", &x.Joins)
+		}
 	}
 }
 

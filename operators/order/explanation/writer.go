@@ -37,7 +37,7 @@ func (w *Writer) WritePlan(m *sourcing.Market, result *sourcing.Choice) []byte {
 		listed = w.listPlaces(m, result)
 	}
 	f := &w.plan
-	f.begin(m.Level)
+	f.begin(m.Level, listNotes(m, result))
 	f.writeInt(int64(len(listed)))
 	f.writeNames(m.Places, listed)
 	f.writeInts(result.Compared, result.Pruned, m.Wanted, result.Best.Filled, int64(result.Best.Cost))
@@ -58,12 +58,26 @@ func (w *Writer) WritePlan(m *sourcing.Market, result *sourcing.Choice) []byte {
 	return f.b
 }
 
-// CountOmissions counts a choice that is a split, if the bounds of the search may have left out a cheaper one.
+func listNotes(m *sourcing.Market, result *sourcing.Choice) (notes int64) {
+	switch {
+	case m.Level < feature.OptimalSplits || result.Best.Filled == 0:
+	case m.IsProven(result):
+		notes = noteProven
+	default:
+		notes = noteNotProven
+	}
+	return notes | flagIf(m.IsLaterParcel(), noteLaterParcel)
+}
+
+// CountOmissions counts a choice if the bounds of the search may have left out a cheaper split.
 func CountOmissions(r operators.Reader, m *sourcing.Market, result *sourcing.Choice) {
-	const mostCompared = 3 // places of a set
-	hasFewUnits := m.Decimals == 0 && m.Wanted <= sourcing.MaxExactUnits
-	places := len(result.Best.Places)
-	if !hasFewUnits && (places > mostCompared || places > 1 && result.Suppliers > sourcing.MaxCandidates) {
+	var mayOmit bool
+	if m.Level >= feature.OptimalSplits {
+		mayOmit = !m.IsProven(result) && result.Best.Filled > 0
+	} else {
+		mayOmit = mayOmitLegacySplit(m, result)
+	}
+	if mayOmit {
 		operators.CountForgotten(r, "uncompared_splits", 1)
 	}
 }
@@ -121,7 +135,7 @@ func AdoptPlan(m *sourcing.Market, facts []byte) (compared int64) {
 }
 
 // BeginLines starts the facts of a row of lines.
-func (w *Writer) BeginLines(level uint8) { w.lines.begin(level) }
+func (w *Writer) BeginLines(level uint8) { w.lines.begin(level, 0) }
 
 // Lines returns the facts since [Writer.BeginLines]. They are valid until the next.
 func (w *Writer) Lines() []byte { return w.lines.b }

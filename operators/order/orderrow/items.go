@@ -20,6 +20,9 @@ func (w *Rows) SetLine(l *Line) {
 // ListLines appends the lines to a list, by number.
 func (w *Rows) ListLines(to []*Line) []*Line { return w.lines.appendAll(to) }
 
+// ScanLines visits the lines by number, until fn returns false.
+func (w *Rows) ScanLines(fn func(*Line) bool) { w.lines.scan(itemKey{}, fn) }
+
 func (w *Rows) readDemand(sku string, line int64) (Demand, bool) {
 	return w.demands.get(itemKey{sku, line})
 }

@@ -13,6 +13,9 @@ type Parcel struct {
 	Round    int64  `v:"round"`
 	Reserved int64  `v:"reserved"` // units not shipped yet
 	Shipped  bool   `v:"shipped"`
+
+	// Joins is the earlier attempt whose parcel has this attempt's units. The other fields are then empty.
+	Joins int64 `v:"joins" since:"feature.WholeOrders" rare:"true"`
 }
 
 // Rejection says that a place could not serve this order.
@@ -21,7 +24,12 @@ type Rejection struct {
 	Reason  string `v:"reason"`
 
 	IsMove bool `v:"move" since:"feature.Deadlines" rare:"true"` // it has not said so: units were moved away from it
+
+	SKUs []string `v:"skus" since:"feature.WholeOrders" rare:"true"` // it has rejected only these
 }
+
+// IsOfWholeOrder reports whether the place has rejected the order, whatever its goods.
+func (r *Rejection) IsOfWholeOrder() bool { return !r.IsMove && len(r.SKUs) == 0 }
 
 // Progress is how far a location has got with the units that the attempts up to one have reserved there.
 type Progress struct {

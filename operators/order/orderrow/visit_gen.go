@@ -515,40 +515,64 @@ func (x *Deadline) Visit(v state.Visitor) {
 func (x *Parcel) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Int(x.Attempt).String(x.Capacity).Int(x.Round).Int(x.Reserved).Bool(x.Shipped))
+		if e.Level() >= feature.WholeOrders && (x.Joins != 0) {
+			e.End(e.Fields(1).Int(x.Joins))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).Int(&x.Attempt).String(&x.Capacity).Int(&x.Round).Int(&x.Reserved).Bool(&x.Shipped)
+		if d.Level() >= feature.WholeOrders && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.Joins)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(33 + len(x.Capacity))
+		if b.Level() >= feature.WholeOrders && (x.Joins != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.Int("attempt", &x.Attempt)
 		v.String("capacity", &x.Capacity)
 		v.Int("round", &x.Round)
 		v.Int("reserved", &x.Reserved)
 		v.Bool("shipped", &x.Shipped)
+		if v.Level() >= feature.WholeOrders && state.VisitsRare(v, x.Joins != 0) {
+			v.Int("joins", &x.Joins)
+		}
 	}
 }
 
 func (x *Rejection) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Int(x.Attempt).String(x.Reason))
-		if e.Level() >= feature.Deadlines && (x.IsMove) {
+		if e.Level() >= feature.Deadlines && (x.IsMove || len(x.SKUs) > 0) {
 			e.End(e.Fields(1).Bool(x.IsMove))
+		}
+		if e.Level() >= feature.WholeOrders && (len(x.SKUs) > 0) {
+			e.End(e.Fields(1).Strings(e, x.SKUs))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).Int(&x.Attempt).String(&x.Reason)
 		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.IsMove)
 		}
+		if d.Level() >= feature.WholeOrders && d.VisitsRare(false) {
+			state.VisitStrings(v, "skus", &x.SKUs)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(14 + len(x.Reason))
-		if b.Level() >= feature.Deadlines && (x.IsMove) {
+		if b.Level() >= feature.Deadlines && (x.IsMove || len(x.SKUs) > 0) {
 			b.Add(1)
+		}
+		if b.Level() >= feature.WholeOrders && (len(x.SKUs) > 0) {
+			b.Add(5).AddStrings(x.SKUs)
 		}
 	} else {
 		v.Int("attempt", &x.Attempt)
 		v.String("reason", &x.Reason)
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.IsMove) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.IsMove || len(x.SKUs) > 0) {
 			v.Bool("move", &x.IsMove)
+		}
+		if v.Level() >= feature.WholeOrders && state.VisitsRare(v, len(x.SKUs) > 0) {
+			state.VisitStrings(v, "skus", &x.SKUs)
 		}
 	}
 }

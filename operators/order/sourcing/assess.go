@@ -123,7 +123,7 @@ func (a *assessor) assessPlace(p *Place, supplied state.Time) {
 		if p.Why == "" {
 			p.Why = a.schedulePlace(p, loc, supplied)
 		}
-	} else if loc.DailyCapacity > 0 {
+	} else if loc.DailyCapacity > 0 && a.Earlier.FindOpen(p.Location) == nil {
 		p.Why = a.scheduleLimited(p, supplied)
 	}
 	if found := p.traits & a.minded; found != 0 && !a.opensInTime(p, found, supplied) {
@@ -164,6 +164,8 @@ func (a *assessor) exclusionReason(p *Place, at *event.Available, s *SKU) string
 		return p.Why
 	case at.Confidence < a.Policy.ConfidenceFloor:
 		return whyConfidence
+	case a.Earlier != nil && a.Earlier.HasMissingSKUs && !a.isNamed(p.Location) && a.Order.IsMissingAt(p.Location, s.Name):
+		return whyRejected
 	}
 	for i := range a.Policy.Pools {
 		r := &a.Policy.Pools[i]

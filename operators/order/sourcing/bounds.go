@@ -31,6 +31,7 @@ type bounds struct {
 	ranking   atlas.Ranking
 
 	leastShipping state.Decimal // of a parcel, before a place's own costs
+	split         state.Decimal // see [Place.Split]
 	rules         *policy.Rules // nil if none is to be evaluated
 	verdicts      []verdict     // by place; nil if they can't be kept
 
@@ -52,6 +53,7 @@ func (b *bounds) begin(m *Market, laterDays int) {
 	network := m.assessor.network
 	b.market, b.chain = m, network.refreshChain(m.Policy.Currency)
 	b.request, b.assessor = m.Request, m.assessor
+	b.request.Earlier, b.split = nil, m.priceLaterSplit()
 	b.request.Preferred, b.request.HoldsUnits, b.request.Rules = "", false, nil // such places are always asked
 	if m.Pickup.MayBeShipped() {                                                // so is the store, which must not stand for the others of its calendar
 		b.request.Store = ""
@@ -92,7 +94,7 @@ func (b *bounds) rankByCost(set placeset.Set, units int64, wanted int, limit atl
 	m, k := b.market, &b.ranking
 	b.units, b.byDistance, b.passed = units, false, atlas.NoLimit
 	k.PerKM, k.Costs, k.Units = m.PricePerKM(), &b.chain.costs, units/event.Scale(m.Decimals)
-	k.Base = b.leastShipping + m.Policy.HandlingPerUnit*state.Decimal(k.Units)
+	k.Base = b.leastShipping + b.split + m.Policy.HandlingPerUnit*state.Decimal(k.Units)
 	switch {
 	case b.timetable.isPlain:
 		k.Surcharge = nil
@@ -103,6 +105,19 @@ func (b *bounds) rankByCost(set placeset.Set, units int64, wanted int, limit atl
 		k.Surcharge = b.surcharge
 	}
 	return k.Rank(set, wanted, limit)
+}
+
+// visitCheaper visits the places of a set that are not out, and whose parcels cost less than a limit. Their sequence
+// may differ between replicas.
+func (b *bounds) visitCheaper(set placeset.Set, limit state.Decimal, fn func(place int, p *Place)) {
+	b.ranking.Price = func(place int, metres int64) (state.Decimal, bool) {
+		if p := b.assessPlace(place, metres); p.Why == "" && p.parcelCost() < limit {
+			fn(place, p)
+		}
+		return 0, false
+	}
+	b.rankByCost(set, 0, 1, atlas.Ranked{Cost: limit})
+	b.ranking.Price = b.price
 }
 
 // rankByDistance is rankByCost for the nearest places that are not out. Their costs are metres.
@@ -167,7 +182,7 @@ func (b *bounds) assessPlace(place int, metres int64) *Place {
 		at := &a.network.Atlas.Places[place]
 		b.site.Location, b.site.row, b.site.traits = at.Location, rowOf(at), 0
 	}
-	*p = Place{Site: &b.site, Metres: metres, Free: unlimited, Added: p.Added[:0]}
+	*p = Place{Site: &b.site, Metres: metres, Split: b.split, Free: unlimited, Added: p.Added[:0]}
 	own := ownCosts{shipping: p.row.ShippingCost, handling: p.row.HandlingCost}
 	if a.needsOptions(p.row) {
 		own, p.Why = a.admitOptions(p, own)

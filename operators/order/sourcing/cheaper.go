@@ -4,6 +4,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/atlas"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/placeset"
@@ -27,9 +28,13 @@ func (w *widener) nameCheaperPlaces() {
 			w.namePlaces(w.bounds.rankByCost(set, best.Filled, w.width(), limit))
 		}
 	}
-	if w.m.search.isExact() {
+	switch {
+	case w.m.search.isExact():
 		w.nameCheaperParts()
-	} else if best.Filled > 1 {
+	case best.Filled == 1:
+	case w.m.Level >= feature.OptimalSplits:
+		w.nameCheaperSplit()
+	default:
 		w.nameNearParts()
 	}
 }
@@ -57,13 +62,17 @@ func (w *widener) priceLeastParcel(units int64) state.Decimal {
 	if w.m.Pickup.MayBeShipped() {                                 // the store's own goods need none
 		shipping = 0
 	}
+	shipping += w.m.priceLaterSplit()
+	if e := w.m.Earlier; e != nil && len(e.Open) > 0 {
+		shipping = 0
+	}
 	return shipping + pol.HandlingPerUnit*state.Decimal(units/event.Scale(w.m.Decimals))
 }
 
 // nameCheaperParts names the places that could send a part of a few units in a split that is as cheap as the plan.
 func (w *widener) nameCheaperParts() {
 	best, t := &w.choice.Best, &w.m.search.partition
-	forTwo := best.Cost - w.m.Policy.SplitPerParcel
+	forTwo := best.Cost - w.m.problem.split
 	if forTwo < w.priceLeastParcel(best.Filled)+w.priceLeastParcel(0) {
 		return
 	}
@@ -82,20 +91,4 @@ func (w *widener) nameCheaperParts() {
 		set := w.findPlacesWith(func(sku int) int64 { return t.countUnits(part, sku) })
 		w.namePlaces(w.bounds.rankByCost(set, units, max(needed, w.partWidth()/2), limit))
 	}
-}
-
-// nameNearParts names the cheapest place of each SKU, once, if what the plan pays for distance and such would buy another parcel.
-// For an order of many SKUs that would read hundreds of shelves, and hardly ever find three places that have them all.
-func (w *widener) nameNearParts() {
-	best, parcel := &w.choice.Best, w.priceLeastParcel(0)+w.m.Policy.SplitPerParcel
-	spare := best.Cost - w.priceLeastParcel(best.Filled) - parcel*state.Decimal(len(best.Places))
-	if spare <= 0 || w.frontier.HasTriedNearest || len(w.skus) > MaxCandidates {
-		return
-	}
-	for i := 0; i < len(w.skus) && len(w.names) < MaxCandidates; i++ {
-		if s := &w.skus[i]; s.target > 0 {
-			w.namePlaces(w.bounds.rankByCost(s.some, 0, 1, atlas.Ranked{Cost: w.priceLeastParcel(0) + spare}))
-		}
-	}
-	w.frontier.HasTriedNearest = len(w.loads) == 0
 }

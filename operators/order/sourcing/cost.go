@@ -119,9 +119,10 @@ func (m *Market) SumCost(used []int, opportunity state.Decimal) event.Cost {
 		t.Capacity += p.CapacityPrice
 		t.Acceptance += p.Risk
 		t.Rules += p.RuleCost
+		t.Split += p.Split
 		t.Handling += event.Amount(p.Handling, p.Units, m.Decimals)
 	}
-	if len(used) > 1 {
+	if len(used) > 1 && !m.IsLaterParcel() {
 		t.Split = m.Policy.SplitPerParcel * state.Decimal(len(used)-1)
 	}
 	t.Opportunity = opportunity

@@ -34,6 +34,8 @@ type Frontier struct {
 	HasExplained    bool `v:"has_explained"`     // see [widener.nameObjections]
 
 	Rest Rest `v:"rest"` // set at the end
+
+	Split *SplitSearch `v:"split" since:"feature.OptimalSplits" rare:"true"`
 }
 
 // Rest is what a search knows of the places that are not in the market.
@@ -43,6 +45,8 @@ type Rest struct {
 	HasWhole  bool          `v:"has_whole"`  // there is one
 	HasNearer bool          `v:"has_nearer"` // it may be nearer than the chosen place
 	IsCut     bool          `v:"is_cut"`     // some could matter, but the market had no room for them
+
+	IsUnproven bool `v:"is_unproven" since:"feature.OptimalSplits" rare:"true"` // some may allow a cheaper split
 }
 
 // Step is what the order must ask before the search can go on. If it is empty, the market's choice is the best.
@@ -106,7 +110,9 @@ func (f *Frontier) Narrow() bool {
 
 // Reopen lets the places that were dropped be named again. That is needed whenever costs or stock may have changed. The
 // SKUs must then be asked for new surveys.
-func (f *Frontier) Reopen() { f.Dropped, f.HasDropped, f.Relied, f.After = nil, false, nil, "" }
+func (f *Frontier) Reopen() {
+	f.Dropped, f.HasDropped, f.Relied, f.After, f.Split = nil, false, nil, "", nil
+}
 
 // IsNamed reports whether a location is in the market.
 func (f *Frontier) IsNamed(location string) bool {

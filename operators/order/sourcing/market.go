@@ -83,6 +83,9 @@ func (m *Market) Load(r operators.Reader, n *Network) {
 		a.assessPlace(p, 0)
 		m.AnyLimited, anyOut = m.AnyLimited || p.Capacity != "", anyOut || p.Why != ""
 	}
+	if m.Earlier != nil {
+		m.applyEarlier()
+	}
 	m.excludeOffers(anyOut)
 	if m.Policy.BidPrices != nil {
 		m.admitBidPrices(r)
@@ -95,13 +98,14 @@ func (m *Market) AssessAlone(r operators.Reader, n *Network, location string) *P
 	m.Load(r, n)
 	p := &Place{Site: n.findSite(r, location, nil)}
 	m.assessor.assessPlace(p, 0)
+	p.Split = m.priceLaterSplit()
 	return p
 }
 
 // excludeOffers notes which offers may not be taken, and leaves each SKU's in order of place.
 func (m *Market) excludeOffers(anyPlaceOut bool) {
 	pol, places := m.Policy, m.Places
-	hasRules := len(pol.Pools) > 0 || m.Rules != nil
+	hasRules := len(pol.Pools) > 0 || m.Rules != nil || m.Earlier != nil && m.Earlier.HasMissingSKUs
 	for i := range m.SKUs {
 		s := &m.SKUs[i]
 		offers, inOrder := s.Offers, true
@@ -151,7 +155,16 @@ func (m *Market) Choose() *Choice {
 	if m.Level >= feature.PlaceSearch {
 		m.search.comparePartitions()
 	}
+	if m.Level >= feature.OptimalSplits {
+		m.search.optimiseSplit(m.splitBudget())
+	}
 	return choice
+}
+
+// IsProven reports whether no plan is better than a choice, in the market or outside it.
+func (m *Market) IsProven(choice *Choice) bool {
+	// A search has not looked for the places of a choice that counts undecided holds.
+	return choice.IsOptimal && (m.Frontier == nil || !m.Frontier.Rest.IsUnproven && !m.Undecided.Units)
 }
 
 // HasExactChoice reports whether [Market.Choose] has run since the load, and has counted only the units that are free.
@@ -181,7 +194,7 @@ func (m *Market) Distribute(p *Plan, fn func(sku, place int, quantity int64)) {
 
 func (m *Market) buildProblem() {
 	p := &m.problem
-	p.split, p.decimals, p.priced = m.Policy.SplitPerParcel, m.Decimals, m.Priced
+	p.split, p.decimals, p.priced = m.Policy.SplitPerParcel-m.priceLaterSplit(), m.Decimals, m.Priced
 	places, candidates := m.Places, resizeBuffer(p.places, len(m.Places))
 	p.places, p.wants = candidates, resizeBuffer(p.wants, len(m.SKUs))
 	for i := range places {

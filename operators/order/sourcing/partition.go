@@ -8,10 +8,7 @@ import (
 )
 
 // MaxExactUnits is how many units an order may have for its best split to be found among any number of places.
-//
-// Limit (orders): Units per order up to which sourcing guarantees the cheapest split across locations.
-// Beyond (forgets uncompared_splits): A cheaper split may exist. Sourcing still fills as many units as possible, and
-// never costs more than using a single location.
+// No limit: [search.optimiseSplit] splits larger orders.
 const MaxExactUnits = 4
 
 // partition finds the best plan for a few whole units.
@@ -45,17 +42,8 @@ func (s *search) isExact() bool {
 
 // comparePartitions makes the best plan exact where comparing the sets of up to three candidates may have missed it.
 func (s *search) comparePartitions() {
-	if !s.isExact() || s.Suppliers <= MaxCandidates && s.possible < MaxExactUnits {
+	if !s.isExact() || s.Suppliers <= MaxCandidates && s.possible < MaxExactUnits || !s.maySplitWin() {
 		return
-	}
-	first, unit := state.Decimal(1<<60), state.Decimal(1<<60)
-	for i := range s.p.places {
-		if c := &s.p.places[i]; c.Fills > 0 {
-			first, unit = min(first, c.Parcel), min(unit, c.Unit)
-		}
-	}
-	if 2*first+s.p.split+unit*state.Decimal(s.possible) > s.Best.Cost {
-		return // no split can win
 	}
 	s.partition.rankParts(s.p)
 	if plan := s.p.evaluatePlaces(s.partition.findBestPlaces()); plan.isBetter(&s.Best) {

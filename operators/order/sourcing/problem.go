@@ -77,6 +77,7 @@ type Choice struct {
 	Pruned     int64       // plans that could not be better by their lower bound
 	Candidates []int       // the places whose sets were compared; best alone first, once there are plans
 	Suppliers  int         // places that could fill anything
+	IsOptimal  bool        // it is proven that these places allow no better plan
 
 	possible         int64         // units that all places together could fill
 	leastOpportunity state.Decimal // that filling those must cost

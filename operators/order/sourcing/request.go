@@ -30,6 +30,8 @@ type Request struct {
 	Preferred string // the place that serves, if it has everything
 	Move      *Move  // nil unless the attempt moves units
 
+	Earlier *Earlier // nil in an order's first attempt
+
 	Started state.Time // the day from which it takes capacity, unless it has a schedule
 	Now     state.Time // from when a schedule counts
 
@@ -38,7 +40,7 @@ type Request struct {
 
 	// Of a search among the places of a large chain; see widen.go.
 	Frontier *Frontier // nil if every SKU has listed all its places
-	Pinned   []string  // the locations that are named whatever their bounds: Store, Preferred, and where it holds units
+	Pinned   []string  // the locations that are named whatever their bounds: Store, Preferred, and where it holds units or has open parcels
 	Occupied int       // the most bytes that the parts of earlier attempts take in the row of one of its lines
 }
 
@@ -56,6 +58,8 @@ type Order interface {
 	ReadLoads(key string) (loads placeset.Loads, isAsked bool)
 	// IsRejectedBy reports whether a location has said that it can't serve the order.
 	IsRejectedBy(location string) bool
+	// IsMissingAt reports whether a location has rejected one SKU of the order.
+	IsMissingAt(location, sku string) bool
 	// HasOwnParcel reports whether the order already has a parcel at a location, and so needs no capacity there.
 	HasOwnParcel(location string) bool
 	// HasUnitsAt reports whether the order has claimed or holds units in a pool, of the SKU at a position.
@@ -108,16 +112,18 @@ type Place struct {
 	Schedule *Schedule  // nil unless the order or the place has options
 
 	Metres        int64
-	Shipping      state.Decimal // this and the next four: per parcel
+	Shipping      state.Decimal // this and the next five: per parcel
 	Distance      state.Decimal
 	CapacityPrice state.Decimal
 	Risk          state.Decimal // what its rejections are expected to cost
 	RuleCost      state.Decimal // the sum of Added
+	Split         state.Decimal // see [Request.IsLaterParcel]
 	Handling      state.Decimal // per unit
 	Free          int64         // parcels left, or -1 when it is not limited
 	offered       int64         // if it is limited: units it could promise if it were not
 	triedDays     int8          // how many capacities it has turned to, with this one
 	rank          rank
+	Joins         bool // its units would join an open parcel
 
 	// The market only clears these two. They are here because a lookup for each would cost every order.
 	Units  int64 // that the caller takes from it, in [Market.Decimals]
@@ -128,7 +134,7 @@ const unlimited = -1 // as [Place.Free]
 
 // parcelCost is what the place costs whatever it sends.
 func (p *Place) parcelCost() state.Decimal {
-	return p.Shipping + p.Distance + p.CapacityPrice + p.Risk + p.RuleCost
+	return p.Shipping + p.Distance + p.CapacityPrice + p.Risk + p.RuleCost + p.Split
 }
 
 // Units is a quantity of one SKU.

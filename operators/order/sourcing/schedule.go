@@ -60,6 +60,7 @@ func (a *assessor) schedulePlace(p *Place, loc *event.Location, supplied state.T
 	}
 	packed := supplied == 0 && p.Location == a.Preferred // its parcel was counted, and no other is faster
 	limited := loc.DailyCapacity > 0 && supplied == 0 && !packed && !a.IsReservation && !(a.HoldsUnits && a.Order.HasOwnParcel(p.Location))
+	open := a.Earlier.FindOpen(p.Location)
 	for try := range MaxParcelDays {
 		s, start := new(Schedule), from
 		if !packed && (a.dated || limited) {
@@ -88,7 +89,14 @@ func (a *assessor) schedulePlace(p *Place, loc *event.Location, supplied state.T
 			return ""
 		}
 		p.Schedule = s
-		if !limited || a.tryParcelDay(p, hold.CapacityKey(p.Location, state.Time(s.day)*state.Day), a.Policy.CapacityPrice) {
+		if !limited {
+			return ""
+		}
+		key := hold.CapacityKey(p.Location, state.Time(s.day)*state.Day)
+		if open != nil && key >= open.Capacity { // units that join a parcel need no capacity, but can't leave before its day
+			return ""
+		}
+		if open == nil && a.tryParcelDay(p, key, a.Policy.CapacityPrice) {
 			return ""
 		}
 		from = zones.TimeAt(zone, s.day+1, 0)

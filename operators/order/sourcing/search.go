@@ -2,6 +2,7 @@ package sourcing
 
 import (
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/split"
 	"anabranch.dev/state"
 )
 
@@ -20,14 +21,12 @@ type search struct {
 	taken  []int                  // places of the plans
 
 	partition partition
+	solver    split.Solver
 }
 
 // Bounds of the choice.
 const (
-	// Limit (orders): Candidate locations for a split order. All combinations of up to three candidates are compared.
-	// Beyond (forgets uncompared_splits): Only the locations that can each fill most of the order are shortlisted, with
-	// ties broken by cost. The metric counts sourcing rounds that split an order among such a shortlist, or among more
-	// than three locations (which are added one at a time). Rounds that choose a single location are not counted.
+	// No limit: [search.optimiseSplit] considers the other places, and larger sets.
 	MaxCandidates = 16 // places whose sets are compared exhaustively
 	// No limit: the explanation says how many plans were compared.
 	maxKeptPlans = MaxCandidates // compared plans that are kept for the explanation

@@ -3,6 +3,7 @@
 package sourcing
 
 import (
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
@@ -11,13 +12,22 @@ func (x *Frontier) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(14).Strings(e, x.Named).Bytes(x.Dropped).Bool(x.HasDropped).Bool(x.IsCrowded).Bytes(x.Relied).String(x.After).Int(x.Steps).Int(x.Losses).
 			Int(x.Room).Int(x.LaterDays).Int(x.Rank).Bool(x.HasTriedNearest).Bool(x.HasExplained).Struct(e, &x.Rest))
+		if e.Level() >= feature.OptimalSplits && (x.Split != nil) {
+			e.End(e.Fields(1).Optional(e, x.Split != nil, x.Split))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStrings(v, "named", &x.Named)
 		d.Fields(12).Bytes(&x.Dropped).Bool(&x.HasDropped).Bool(&x.IsCrowded).Bytes(&x.Relied).String(&x.After).Int(&x.Steps).Int(&x.Losses).Int(&x.Room).
 			Int(&x.LaterDays).Int(&x.Rank).Bool(&x.HasTriedNearest).Bool(&x.HasExplained)
 		state.VisitStruct(v, "rest", &x.Rest)
+		if d.Level() >= feature.OptimalSplits && d.VisitsRare(false) {
+			state.VisitOptional(v, "split", &x.Split)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(74+len(x.Dropped)+len(x.Relied)+len(x.After)).AddStrings(x.Named).AddStruct(true, &x.Rest)
+		if b.Level() >= feature.OptimalSplits && (x.Split != nil) {
+			b.Add(5).AddStruct(x.Split != nil, x.Split)
+		}
 	} else {
 		state.VisitStrings(v, "named", &x.Named)
 		v.Bytes("dropped", &x.Dropped)
@@ -33,22 +43,37 @@ func (x *Frontier) Visit(v state.Visitor) {
 		v.Bool("has_tried_nearest", &x.HasTriedNearest)
 		v.Bool("has_explained", &x.HasExplained)
 		state.VisitStruct(v, "rest", &x.Rest)
+		if v.Level() >= feature.OptimalSplits && state.VisitsRare(v, x.Split != nil) {
+			state.VisitOptional(v, "split", &x.Split)
+		}
 	}
 }
 
 func (x *Rest) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Int(x.Places).Int(int64(x.Bound)).Bool(x.HasWhole).Bool(x.HasNearer).Bool(x.IsCut))
+		if e.Level() >= feature.OptimalSplits && (x.IsUnproven) {
+			e.End(e.Fields(1).Bool(x.IsUnproven))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).Int(&x.Places).Int((*int64)(&x.Bound)).Bool(&x.HasWhole).Bool(&x.HasNearer).Bool(&x.IsCut)
+		if d.Level() >= feature.OptimalSplits && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsUnproven)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(21)
+		if b.Level() >= feature.OptimalSplits && (x.IsUnproven) {
+			b.Add(1)
+		}
 	} else {
 		v.Int("places", &x.Places)
 		v.Decimal("bound", &x.Bound)
 		v.Bool("has_whole", &x.HasWhole)
 		v.Bool("has_nearer", &x.HasNearer)
 		v.Bool("is_cut", &x.IsCut)
+		if v.Level() >= feature.OptimalSplits && state.VisitsRare(v, x.IsUnproven) {
+			v.Bool("is_unproven", &x.IsUnproven)
+		}
 	}
 }
 
@@ -62,5 +87,20 @@ func (x *RuleCost) Visit(v state.Visitor) {
 	} else {
 		v.String("rule", &x.Rule)
 		v.Decimal("cost", &x.Cost)
+	}
+}
+
+func (x *SplitSearch) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Count).Int(x.Filled).Int(int64(x.Cost)).Bool(x.IsOptimal))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Count).Int(&x.Filled).Int((*int64)(&x.Cost)).Bool(&x.IsOptimal)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28)
+	} else {
+		v.Int("count", &x.Count)
+		v.Int("filled", &x.Filled)
+		v.Decimal("cost", &x.Cost)
+		v.Bool("is_optimal", &x.IsOptimal)
 	}
 }

@@ -155,5 +155,6 @@ func (w *waitingOrder) IsRejectedBy(location string) bool {
 }
 
 func (w *waitingOrder) ReadLoads(string) (loads placeset.Loads, isAsked bool) { return loads, false }
+func (w *waitingOrder) IsMissingAt(string, string) bool                       { return false }
 func (w *waitingOrder) HasOwnParcel(string) bool                              { return false }
 func (w *waitingOrder) HasUnitsAt(int, *event.Available) bool                 { return false }

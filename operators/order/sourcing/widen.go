@@ -3,6 +3,7 @@ package sourcing
 import (
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/atlas"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/state"
@@ -19,7 +20,7 @@ import (
 //     for worse ranks, as it does in a small chain.
 //  2. It may have all that can be filled, and its bound is below the plan's cost (cheaper.go).
 //  3. It may have a part of a few units, and its bound is below what that part costs in the market (partition.go). For more
-//     than [MaxExactUnits] nobody knows a quick way, and only the nearest places are tried.
+//     than [MaxExactUnits], the best split that the surveys allow has it (widesplit.go).
 //
 // Invariants:
 //
@@ -53,6 +54,7 @@ type widener struct {
 	// Buffers.
 	set     placeset.Set
 	counter counter
+	outside outsiders
 	keeps   []bool
 	cover   []atlas.Ranked
 	covered []int // SKUs
@@ -299,6 +301,9 @@ func (w *widener) takeStep() Step {
 // describeRest notes what the explanation says of the places outside the market.
 func (w *widener) describeRest() {
 	f, best := w.frontier, &w.choice.Best
+	if w.m.Level >= feature.OptimalSplits && (w.isCut || f.IsCrowded) {
+		f.Rest.IsUnproven = true
+	}
 	if f.HasDropped { // none of those was better than the places that stayed, and nothing else is known of them
 		hasWhole := best.Filled > 0 && slices.ContainsFunc(w.choice.Places, func(c Candidate) bool { return c.Fills == best.Filled })
 		f.Rest.Bound, f.Rest.HasWhole, f.Rest.HasNearer = best.Cost, f.Rest.HasWhole || hasWhole, true

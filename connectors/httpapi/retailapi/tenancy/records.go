@@ -75,6 +75,7 @@ func showIf(isOwn bool, part state.Visitable) state.Visitable {
 func (t *Tenant) narrowDecided(r event.AllocationDecided) state.Visitable {
 	r.Lines = selectLines(t, r.Lines, skuOfDecided)
 	r.Cost, r.Candidate, r.Deliveries = event.Cost{}, 0, hideDeliveryPrices(r.Deliveries)
+	r.Joins = nil // the parcel may have only other brands' goods
 	var parts []event.Part
 	for i := range r.Lines {
 		l := &r.Lines[i]

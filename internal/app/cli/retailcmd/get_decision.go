@@ -79,6 +79,12 @@ func renderDecision(d *decisionAnswer, w *ui.Page) {
 	if row.Bound != "" {
 		w.Printf("%s\n", row.Bound)
 	}
+	switch row.Optimality {
+	case explanation.Proven:
+		w.Printf("the plan is proven optimal\n")
+	case explanation.NotProven:
+		w.Printf("the plan is not proven optimal: the search reached a limit, so a cheaper split may exist\n")
+	}
 	if a := d.WhyNot; a != nil && a.IsStored {
 		w.Printf("why not %s: %s\n", a.Location, a.Because)
 	} else if a != nil {
@@ -123,6 +129,9 @@ func tabulatePlaces(d *explanation.DecisionRow) *ui.Table {
 	if priced {
 		columns = append(columns, ">OPPORTUNITY")
 	}
+	if d.IsLaterParcel {
+		columns = append(columns, ">SPLIT")
+	}
 	t := ui.NewTable(append(columns, "WHY NOT")...)
 	for _, p := range d.Places {
 		cells := []any{p.Location, "", p.Fills, p.Alone, p.Shipping, p.Distance, p.Capacity, event.Amount(p.Handling, p.Fills, d.Decimals)}
@@ -137,6 +146,9 @@ func tabulatePlaces(d *explanation.DecisionRow) *ui.Table {
 		}
 		if priced {
 			cells = append(cells, p.Opportunity)
+		}
+		if d.IsLaterParcel {
+			cells = append(cells, p.Split)
 		}
 		t.AddRow(append(cells, p.Why)...)
 	}

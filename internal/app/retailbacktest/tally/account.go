@@ -72,6 +72,7 @@ func (a *account) settle(splitPrice state.Decimal) {
 	}
 	a.dropWithdrawn()
 	a.parcels = slices.DeleteFunc(a.parcels, func(p bookedParcel) bool { return p.Units == 0 })
+	a.mergeJoined()
 	a.terms = priceTogether(a.parcels, splitPrice)
 	a.cost = sourcing.SumTerms(&a.terms)
 }
@@ -86,8 +87,7 @@ func (a *account) bookNote(n *orderNote, splitPrice state.Decimal) {
 		for _, p := range n.Parcels {
 			a.parcels = append(a.parcels, bookedParcel{parcel: p, attempt: n.Attempt, given: n.Time})
 		}
-		terms := priceTogether(a.parcels[first:], splitPrice)
-		a.decided += sourcing.SumTerms(&terms)
+		a.decided += priceDecision(a.parcels[first:], splitPrice)
 		a.decisions = append(a.decisions, n)
 	case stepReleased, stepExpired:
 		a.bookRelease(n)
@@ -100,6 +100,32 @@ func (a *account) bookNote(n *orderNote, splitPrice state.Decimal) {
 		a.bookShipment(n)
 	case stepReady:
 		a.readyAt = n.Time
+	}
+}
+
+// priceDecision returns what the parcels of one decision cost. Units that join a parcel cost only their handling.
+func priceDecision(parcels []bookedParcel, splitPrice state.Decimal) state.Decimal {
+	terms := priceTogether(parcels, splitPrice)
+	cost := sourcing.SumTerms(&terms)
+	for i := range parcels {
+		if p := &parcels[i]; p.Joins {
+			cost -= p.Shipping + p.Capacity + p.Acceptance + p.Rules
+		}
+	}
+	return cost
+}
+
+// mergeJoined moves the units that have joined a parcel into that parcel.
+func (a *account) mergeJoined() {
+	for i := len(a.parcels) - 1; i > 0; i-- {
+		later := &a.parcels[i]
+		for j := i - 1; later.Joins && j >= 0; j-- {
+			if p := &a.parcels[j]; p.Location == later.Location {
+				p.Units, p.expired, p.shippedAt = p.Units+later.Units, p.expired+later.expired, max(p.shippedAt, later.shippedAt)
+				a.parcels = slices.Delete(a.parcels, i, i+1)
+				break
+			}
+		}
 	}
 }
 

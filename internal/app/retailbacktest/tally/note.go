@@ -67,6 +67,8 @@ type parcel struct {
 	Rules      state.Decimal `v:"rules"`
 	ShipsBy    state.Time    `v:"ships_by"` // 0 without a delivery service
 	ArrivesBy  state.Time    `v:"arrives_by"`
+
+	Joins bool `v:"joins"` // its units go into the location's earlier parcel, if that is still sent
 }
 
 // standing is an order as its rows show it.

@@ -81,6 +81,7 @@ func (w *watcher) priceParcels(r operators.Reader, e *event.AllocationDecided) {
 			p.PriceCapacity(place, w.countTaken(r, e))
 		}
 		priced.IsPickup, priced.Metres = p.IsCollectedAt(priced.Location), place.Metres
+		priced.Joins = slices.Contains(e.Joins, priced.Location)
 		priced.Shipping, priced.Handling = place.Shipping+place.Distance, place.Handling
 		priced.Capacity, priced.Acceptance, priced.Rules = place.CapacityPrice, place.Risk, place.RuleCost
 	}

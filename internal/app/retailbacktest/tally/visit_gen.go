@@ -54,13 +54,13 @@ func (x *facts) Visit(v state.Visitor) {
 
 func (x *parcel) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(11).String(x.Location).Int(x.Units).Bool(x.IsPickup).Int(x.Metres).Int(int64(x.Shipping)).Int(int64(x.Handling)).Int(int64(x.Capacity)).
-			Int(int64(x.Acceptance)).Int(int64(x.Rules)).Int(int64(x.ShipsBy)).Int(int64(x.ArrivesBy)))
+		e.End(e.Fields(12).String(x.Location).Int(x.Units).Bool(x.IsPickup).Int(x.Metres).Int(int64(x.Shipping)).Int(int64(x.Handling)).Int(int64(x.Capacity)).
+			Int(int64(x.Acceptance)).Int(int64(x.Rules)).Int(int64(x.ShipsBy)).Int(int64(x.ArrivesBy)).Bool(x.Joins))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(11).String(&x.Location).Int(&x.Units).Bool(&x.IsPickup).Int(&x.Metres).Int((*int64)(&x.Shipping)).Int((*int64)(&x.Handling)).
-			Int((*int64)(&x.Capacity)).Int((*int64)(&x.Acceptance)).Int((*int64)(&x.Rules)).Int((*int64)(&x.ShipsBy)).Int((*int64)(&x.ArrivesBy))
+		d.Fields(12).String(&x.Location).Int(&x.Units).Bool(&x.IsPickup).Int(&x.Metres).Int((*int64)(&x.Shipping)).Int((*int64)(&x.Handling)).
+			Int((*int64)(&x.Capacity)).Int((*int64)(&x.Acceptance)).Int((*int64)(&x.Rules)).Int((*int64)(&x.ShipsBy)).Int((*int64)(&x.ArrivesBy)).Bool(&x.Joins)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(87 + len(x.Location))
+		b.Add(88 + len(x.Location))
 	} else {
 		v.String("location", &x.Location)
 		v.Int("units", &x.Units)
@@ -73,6 +73,7 @@ func (x *parcel) Visit(v state.Visitor) {
 		v.Decimal("rules", &x.Rules)
 		v.Time("ships_by", &x.ShipsBy)
 		v.Time("arrives_by", &x.ArrivesBy)
+		v.Bool("joins", &x.Joins)
 	}
 }
 

@@ -59,6 +59,8 @@
         {search}
         {t("The plan that fulfils the most units wins. If plans tie, the cheapest wins.")}
         {formatSentence(decision.bound)}
+        {#if decision.optimality === "proven"}{t("The chosen plan is proven optimal.")}{/if}
+        {#if decision.optimality === "not_proven"}{t("The search reached a limit, so a cheaper split may exist.")}{/if}
         {#if plans.some((plan) => Number(plan.terms?.opportunity))}
           {t("Opportunity cost is the margin that later orders lose if this order takes these units.")}
         {/if}
