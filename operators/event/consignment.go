@@ -16,6 +16,8 @@ type ConsignmentMoved struct {
 	Pool     string          `v:"pool"`
 	Parts    []ConsignedPart `v:"parts"` // where the goods have left, or return to
 	Time     state.Time      `v:"time"`
+
+	Document string `v:"document" since:"feature.Parcels" rare:"true"` // of the shipment, when the goods are sent
 }
 
 // Steps of a consignment.

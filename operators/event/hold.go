@@ -211,7 +211,7 @@ type GoodsMoved struct {
 
 // ShortfallFound ("shortfall.found", SKU → order) says that reserved goods are
 // physically gone: the parts are no longer held and must be re-sourced. Only
-// decided holds are taken back, the newest first, possibly a part of a line. It
+// decided holds are taken back, by [HoldRank] and then newest first, possibly a part of a line. It
 // counts once per attempt, SKU and what is left.
 type ShortfallFound struct {
 	Order   string     `v:"order"`

@@ -23,6 +23,9 @@ type OrderIntervened struct {
 	// Restricts `move` or `source` to the units reserved at this location.
 	From  string      `v:"from" privacy:"shown" rules:"key"`
 	Lines []MovedLine `v:"lines"` // restricts `move` or `source` to these lines
+
+	// True allows `move` or `source` to change the store at which the customer collects a pickup.
+	ChangePickupStore bool `v:"change_pickup_store" since:"feature.Parcels" rare:"true"`
 }
 
 // MovedLine names units of an order that are to be served from elsewhere.
@@ -48,6 +51,9 @@ const (
 	ChangeHoldReleased = "hold_released"
 )
 
+// ChangePickupMoved says that the customer must collect the order at another store.
+const ChangePickupMoved = "pickup_moved"
+
 // FindFault says why an intervention could apply to no order, or returns "".
 func (e *OrderIntervened) FindFault() string {
 	moves := e.Action == InterventionMove || e.Action == InterventionSource
@@ -60,6 +66,8 @@ func (e *OrderIntervened) FindFault() string {
 		return "a move names its location in to, and no other action does"
 	case !moves && (e.From != "" || len(e.Lines) > 0):
 		return "an order is held and released as a whole, so leave out from and lines"
+	case !moves && e.ChangePickupStore:
+		return "change_pickup_store applies only to move and source"
 	case e.To != "" && e.To == e.From:
 		return "from and to are the same location"
 	}

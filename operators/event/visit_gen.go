@@ -1439,12 +1439,21 @@ func (x *ConsignmentMoved) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).String(x.Order).Int(x.Claim).String(x.Step).String(x.Location).String(x.Pool).
 			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }).Int(int64(x.Time)))
+		if e.Level() >= feature.Parcels && (x.Document != "") {
+			e.End(e.Fields(1).String(x.Document))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Order).Int(&x.Claim).String(&x.Step).String(&x.Location).String(&x.Pool)
 		state.VisitStructs(v, "parts", &x.Parts)
 		d.Fields(1).Int((*int64)(&x.Time))
+		if d.Level() >= feature.Parcels && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Document)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(43+len(x.Order)+len(x.Step)+len(x.Location)+len(x.Pool)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+		if b.Level() >= feature.Parcels && (x.Document != "") {
+			b.Add(5 + len(x.Document))
+		}
 	} else {
 		v.String("order", &x.Order)
 		v.Int("claim", &x.Claim)
@@ -1453,6 +1462,9 @@ func (x *ConsignmentMoved) Visit(v state.Visitor) {
 		v.String("pool", &x.Pool)
 		state.VisitStructs(v, "parts", &x.Parts)
 		v.Time("time", &x.Time)
+		if v.Level() >= feature.Parcels && state.VisitsRare(v, x.Document != "") {
+			v.String("document", &x.Document)
+		}
 	}
 }
 
@@ -4092,12 +4104,21 @@ func (x *OrderIntervened) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).String(x.Order).String(x.Action).String(x.Author).String(x.Reason).String(x.To).String(x.From).
 			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+		if e.Level() >= feature.Parcels && (x.ChangePickupStore) {
+			e.End(e.Fields(1).Bool(x.ChangePickupStore))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Order).String(&x.Action).String(&x.Author).String(&x.Reason).String(&x.To).String(&x.From)
 		state.VisitStructs(v, "lines", &x.Lines)
+		if d.Level() >= feature.Parcels && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.ChangePickupStore)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(35+len(x.Order)+len(x.Action)+len(x.Author)+len(x.Reason)+len(x.To)+len(x.From)).
 			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+		if b.Level() >= feature.Parcels && (x.ChangePickupStore) {
+			b.Add(1)
+		}
 	} else {
 		v.String("order", &x.Order)
 		v.String("action", &x.Action)
@@ -4106,6 +4127,9 @@ func (x *OrderIntervened) Visit(v state.Visitor) {
 		v.String("to", &x.To)
 		v.String("from", &x.From)
 		state.VisitStructs(v, "lines", &x.Lines)
+		if v.Level() >= feature.Parcels && state.VisitsRare(v, x.ChangePickupStore) {
+			v.Bool("change_pickup_store", &x.ChangePickupStore)
+		}
 	}
 }
 
@@ -6358,6 +6382,34 @@ func (x *ItemDemand) Visit(v state.Visitor) {
 		v.Int("online", &x.Online)
 		v.Int("asked", &x.Asked)
 		v.Int("searched", &x.Searched)
+	}
+}
+
+func (x *HoldRanked) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Order).Int(x.Attempt).Structs(e, len(x.Ranks), func(i int) state.Visitable { return &x.Ranks[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Order).Int(&x.Attempt)
+		state.VisitStructs(v, "ranks", &x.Ranks)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19+len(x.Order)).AddStructs(len(x.Ranks), func(i int) state.Visitable { return &x.Ranks[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.Int("attempt", &x.Attempt)
+		state.VisitStructs(v, "ranks", &x.Ranks)
+	}
+}
+
+func (x *HoldRank) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Location).Int(x.Rank))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Location).Int(&x.Rank)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Location))
+	} else {
+		v.String("location", &x.Location)
+		v.Int("rank", &x.Rank)
 	}
 }
 

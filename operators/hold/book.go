@@ -17,7 +17,7 @@ type Book struct {
 	claims  claimStore               `opts:"part"`
 	closed  operators.Table[Closed]  `name:"closed_claims" lifetime:"ClosedLifetime"` // by order, attempt and round
 	queue   operators.Table[Pointer] `name:"claim_queue" rows:"MaxClaims"`            // by place and number, oldest first
-	decided operators.Table[Pointer] `name:"decided_claims" rows:"MaxClaims"`         // by place and number, newest first; see release.go
+	decided operators.Table[Pointer] `name:"decided_claims" rows:"MaxClaims"`         // by place, rank and number; see rank.go
 
 	indexing operators.Table[IndexProgress] `name:"index_progress" rows:"1"`
 }
@@ -84,6 +84,8 @@ type Claim struct {
 	Parts   []event.HoldPart `v:"parts"`
 
 	Searches bool `v:"searches" since:"feature.PlaceSearch" rare:"true"` // until it is granted; see [event.HoldRequested]
+
+	Ranks []event.HoldRank `v:"ranks" since:"feature.ShortfallRanks" rare:"true"` // that its order has sent; see rank.go
 }
 
 // MostBytes implements [operators.Sized].
@@ -91,6 +93,9 @@ func (c *Claim) MostBytes() int {
 	n := 64 + len(c.Order) + len(c.State)
 	for i := range c.Parts {
 		n += 40 + len(c.Parts[i].Location) + len(c.Parts[i].Pool)
+	}
+	for i := range c.Ranks {
+		n += 16 + len(c.Ranks[i].Location)
 	}
 	return n
 }
@@ -237,7 +242,7 @@ func (b *Book) markDecided(c operators.Context, claim *Claim, key string, sums [
 		s.marks.Undecided -= s.units
 	}
 	if b.isIndexed(c) {
-		b.indexClaim(c, key, claim.Number, sums)
+		b.indexClaim(c, key, claim, sums)
 	}
 }
 
@@ -246,9 +251,9 @@ func (b *Book) isIndexed(c operators.Context) bool {
 	return c.Level() < feature.LazyClaimIndex || b.decided.Count(c) > 0 || b.indexing.Count(c) > 0
 }
 
-func (b *Book) indexClaim(c operators.Context, key string, number int64, sums []placeSum) {
+func (b *Book) indexClaim(c operators.Context, key string, claim *Claim, sums []placeSum) {
 	for _, s := range sums {
-		b.decided.Set(c, decidedKey(s.at, number), Pointer{Claim: key})
+		b.decided.Set(c, indexKey(c, s.at, claim), Pointer{Claim: key})
 	}
 }
 
@@ -384,8 +389,4 @@ func claimKeyIn(closed string) string {
 
 func queueKey(at Place, number int64) string {
 	return string(operators.AppendRowNumber(at.appendKey(make([]byte, 0, operators.RowKeyBytes)), uint64(number)))
-}
-
-func decidedKey(at Place, number int64) string {
-	return string(operators.AppendRowNumber(at.appendKey(make([]byte, 0, operators.RowKeyBytes)), ^uint64(number)))
 }

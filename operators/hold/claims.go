@@ -225,8 +225,11 @@ func (c Claims) without(key string) (rest Claims, removed bool) {
 
 func (c Claims) hasRoom() bool { return len(c.Packed) < maxPackedBytes }
 
-// with adds a claim whose key is new, unless that is too large.
+// with adds a claim whose key is new, unless that is too large or has ranks.
 func (c Claims) with(key string, claim *Claim) (all Claims, fits bool) {
+	if len(claim.Ranks) > 0 {
+		return c, false
+	}
 	b, final := packing.AppendString(make([]byte, 0, 128), key), int64(0)
 	b = packing.AppendString(packing.AppendString(b, claim.Order), claim.State)
 	if claim.Final {

@@ -60,12 +60,13 @@ func (b *Book) ClaimArrived(c operators.Context, r Resource, m *Earmark, at Plac
 		return m
 	}
 	rest, _ := m.Without(arrived, false)
-	if earlier, isOpen := b.claims.read(c, claimKey(m.Order, m.Claim)); isOpen {
+	earlier, isOpen := b.claims.read(c, claimKey(m.Order, m.Claim))
+	if isOpen {
 		for _, p := range earlier.Parts {
 			arrived = AddUnits(arrived, event.HoldPart{Line: p.Line, Location: p.Location, Pool: p.Pool}, p.Quantity)
 		}
 		b.closeClaim(c, r, &earlier)
 	}
-	b.AddDecided(c, r, &Claim{Order: m.Order, Attempt: m.Claim, Round: 1, Parts: arrived})
+	b.AddDecided(c, r, &Claim{Order: m.Order, Attempt: m.Claim, Round: 1, Parts: arrived, Ranks: earlier.Ranks})
 	return rest
 }

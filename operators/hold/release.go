@@ -38,40 +38,6 @@ func (b *Book) SettleHold(c operators.Context, r Resource, order string, attempt
 	return b.removeParts(c, r, &claim, parts)
 }
 
-// ReclaimUnits takes units at a place back from the newest decided holds there and
-// calls fn with each claim and the parts it lost, last line first. At most
-// budget claims are touched; it returns what is left of the budget, and how
-// many units it could not take: decided holds did not suffice, or the budget.
-// A step of building the index uses up the budget, unless it is the last.
-func (b *Book) ReclaimUnits(c operators.Context, r Resource, at Place, units int64, budget int, fn func(claim *Claim, lost []event.HoldPart)) (int, int64) {
-	if budget == 0 || !b.extendIndex(c) {
-		return 0, units
-	}
-	for units > 0 && budget > 0 {
-		key := firstClaim(c, b.decided, at)
-		if key == "" {
-			return budget, units
-		}
-		claim, open := b.claims.read(c, key)
-		if !open || claim.State != Decided {
-			panic("hold: the index names a claim that is not decided")
-		}
-		var want []event.HoldPart
-		for i := len(claim.Parts) - 1; i >= 0 && units > 0; i-- {
-			p := claim.Parts[i]
-			if (Place{p.Location, p.Pool}) == at && p.Quantity > 0 {
-				p.Quantity = min(p.Quantity, units)
-				units -= p.Quantity
-				want = append(want, p)
-			}
-		}
-		before := claim
-		fn(&before, b.removeParts(c, r, &claim, want))
-		budget--
-	}
-	return budget, units
-}
-
 // removeParts removes parts from a granted or decided claim, never more than it
 // holds, and returns what it removed. A claim without parts ends.
 func (b *Book) removeParts(c operators.Context, r Resource, claim *Claim, parts []event.HoldPart) []event.HoldPart {
@@ -110,7 +76,7 @@ func (b *Book) storeRemainder(c operators.Context, claim *Claim, left []event.Ho
 		after := sumParts(nil, rest)
 		for _, s := range sumParts(nil, claim.Parts) {
 			if !containsPlace(after, s.at) {
-				b.decided.Delete(c, decidedKey(s.at, claim.Number))
+				b.unindexClaim(c, s.at, claim)
 			}
 		}
 	}
@@ -142,7 +108,7 @@ func (b *Book) closeClaim(c operators.Context, r Resource, claim *Claim) {
 			b.freeUnits(r, claim, s.at, s.units)
 		}
 		if claim.State == Decided {
-			b.decided.Delete(c, decidedKey(s.at, claim.Number))
+			b.unindexClaim(c, s.at, claim)
 		}
 	}
 	b.deleteClaim(c, claim)
@@ -185,7 +151,7 @@ func (b *Book) extendIndex(c operators.Context) (complete bool) {
 			return false
 		}
 		if claim.State == Decided {
-			b.indexClaim(c, key, claim.Number, sumParts(nil, claim.Parts))
+			b.indexClaim(c, key, &claim, sumParts(nil, claim.Parts))
 		}
 		return true
 	})

@@ -75,8 +75,11 @@ func (x *Claim) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).String(x.Order).Int(x.Attempt).Int(x.Round).String(x.State).Bool(x.Final).Int(x.Number).
 			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
-		if e.Level() >= feature.PlaceSearch && (x.Searches) {
+		if e.Level() >= feature.PlaceSearch && (x.Searches || len(x.Ranks) > 0) {
 			e.End(e.Fields(1).Bool(x.Searches))
+		}
+		if e.Level() >= feature.ShortfallRanks && (len(x.Ranks) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.Ranks), func(i int) state.Visitable { return &x.Ranks[i] }))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Order).Int(&x.Attempt).Int(&x.Round).String(&x.State).Bool(&x.Final).Int(&x.Number)
@@ -84,10 +87,16 @@ func (x *Claim) Visit(v state.Visitor) {
 		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.Searches)
 		}
+		if d.Level() >= feature.ShortfallRanks && d.VisitsRare(false) {
+			state.VisitStructs(v, "ranks", &x.Ranks)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(43+len(x.Order)+len(x.State)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
-		if b.Level() >= feature.PlaceSearch && (x.Searches) {
+		if b.Level() >= feature.PlaceSearch && (x.Searches || len(x.Ranks) > 0) {
 			b.Add(1)
+		}
+		if b.Level() >= feature.ShortfallRanks && (len(x.Ranks) > 0) {
+			b.Add(5).AddStructs(len(x.Ranks), func(i int) state.Visitable { return &x.Ranks[i] })
 		}
 	} else {
 		v.String("order", &x.Order)
@@ -97,8 +106,11 @@ func (x *Claim) Visit(v state.Visitor) {
 		v.Bool("final", &x.Final)
 		v.Int("number", &x.Number)
 		state.VisitStructs(v, "parts", &x.Parts)
-		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.Searches) {
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.Searches || len(x.Ranks) > 0) {
 			v.Bool("searches", &x.Searches)
+		}
+		if v.Level() >= feature.ShortfallRanks && state.VisitsRare(v, len(x.Ranks) > 0) {
+			state.VisitStructs(v, "ranks", &x.Ranks)
 		}
 	}
 }

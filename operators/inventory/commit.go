@@ -118,39 +118,6 @@ func (tx *txn) storeShelf(sh *shelf) {
 	}
 }
 
-// stepReclaimed is small because each order that loses units may be decided again within the same message.
-//
-// Limit (stock): Orders whose reservations are revoked per step after a stock shortfall.
-// Beyond (steps): The rest follow immediately.
-const stepReclaimed = 32
-
-// reclaimShortfalls takes reservations back, the newest first, where less is on hand than
-// is reserved.
-func (tx *txn) reclaimShortfalls() {
-	budget := limitsOf(tx.c).reclaimed
-	for i := 0; i < len(tx.shelves); i++ {
-		sh := tx.shelves[i]
-		short := sh.row.Marks.Reserved - sh.row.OnHand
-		if short <= 0 {
-			continue
-		}
-		if budget, short = tx.o.book.ReclaimUnits(tx.c, tx, sh.at, short, budget, tx.emitShortfall); budget == 0 && short > 0 {
-			sh.unfinished = true
-		}
-	}
-}
-
-func (tx *txn) emitShortfall(claim *hold.Claim, parts []event.HoldPart) {
-	left := sumUnits(claim.Parts) - sumUnits(parts)
-	if claim.Attempt > event.ConsignmentClaims { // such a claim grows, but its order tells shortfalls apart by what is left
-		if t, _ := tx.o.transfers.Get(tx.c, event.NameConsignment(claim.Order, claim.Attempt)); t.Earmark != nil {
-			left += sumUnits(t.Earmark.Lines)
-		}
-	}
-	tx.o.Shortfall.Emit(tx.c, claim.Order, &event.ShortfallFound{Order: claim.Order, Attempt: claim.Attempt,
-		SKU: tx.c.Key(), Left: left, Parts: parts})
-}
-
 func sumUnits(parts []event.HoldPart) (n int64) {
 	for i := range parts {
 		n += parts[i].Quantity
@@ -192,7 +159,7 @@ func (tx *txn) checkInvariants() {
 		if m.Undecided < 0 || m.Reserved < m.Undecided || m.Queued < 0 {
 			panic("inventory: marks out of order")
 		}
-		if row.isOverbooked() && !sh.unfinished {
+		if row.isOverbooked() && !sh.unfinished && !tx.mayStayOverbooked(row) {
 			panic("inventory: reserved more than there is")
 		}
 	}

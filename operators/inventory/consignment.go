@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
@@ -32,6 +33,10 @@ func (cs consigner) sendGoods(t Transfer, e *event.ConsignmentMoved) {
 	to, next := cs.resolveShelf(e.Location, e.Pool), t
 	next.Document, next.Known, next.Began = event.NameConsignment(e.Order, e.Claim), true, e.Time
 	next.From, next.Location, next.Pool = e.Parts[0].From.Location, to.at.Location, to.at.Pool
+	isLinked := cs.c.Level() >= feature.Parcels
+	if isLinked {
+		next.Received += cs.adoptReceipts(e, to, sumConsigned(e)-t.Received)
+	}
 	for _, p := range e.Parts {
 		from := cs.resolveShelf(p.From.Location, p.From.Pool)
 		cs.o.book.SettleHold(cs.c, cs.txn, e.Order, p.Attempt, []event.HoldPart{p.From})
@@ -42,6 +47,17 @@ func (cs consigner) sendGoods(t Transfer, e *event.ConsignmentMoved) {
 	// A receipt may have overtaken the shipment.
 	next.Earmark = cs.o.book.ClaimArrived(cs.c, cs.txn, hold.NewEarmark(e), to.at, t.Received)
 	cs.updateTransfer(t, func(t *Transfer) { *t = next }, to)
+	if isLinked {
+		cs.linkParcel(e, &next)
+		cs.creditParcelsUnderway(to, to.row.OnHand) // a count may have overtaken the shipment too
+	}
+}
+
+func sumConsigned(e *event.ConsignmentMoved) (units int64) {
+	for _, p := range e.Parts {
+		units += p.From.Quantity
+	}
+	return units
 }
 
 // takeBack returns what is still in transit to where it was sent from.
@@ -55,6 +71,28 @@ func (cs consigner) takeBack(t Transfer, e *event.ConsignmentMoved) {
 	cs.updateTransfer(t, func(t *Transfer) { t.Sent -= back }, cs.resolveShelf(t.Location, t.Pool))
 }
 
+// receiveTransferred books some units of a receipt as those of a transfer.
+func (tx *txn) receiveTransferred(transfer string, units int64, e *event.StockReceived) {
+	sh, at := tx.resolveShelf(e.Location, e.Pool), tx.c.EventTime()
+	t, _ := tx.o.transfers.Get(tx.c, transfer)
+	if t.Earmark != nil && t.Location == e.Location { // its order expects it in this pool
+		sh = tx.resolveShelf(t.Location, t.Pool)
+	}
+	scanned := min(units, t.Scanned)
+	units -= scanned
+	if units > 0 {
+		tx.bookMovement(sh, &tx.accounts.InTransit, units, at, journal.Cause{Kind: journal.TransferIn, Document: transfer, Detail: e.Document})
+		consigner{tx}.noteArrival(&t, sh, units, at)
+	}
+	if t.Earmark == nil {
+		sh.row.NotFound = sh.row.NotFound.afterReceipt(units, at)
+	}
+	t.Document = transfer
+	tx.notifyGates(sh, t.expectedUnits(), event.GoodsBooked{Kind: event.BookedTransferIn, Document: transfer,
+		Quantity: t.Received + units - t.expectedUnits(), Time: at})
+	tx.updateTransfer(t, func(t *Transfer) { t.Received, t.Scanned = t.Received+units, t.Scanned-scanned }, sh)
+}
+
 // receiveUnreported books units of a transfer that have arrived without a receipt. One that follows adds nothing.
 func (cs consigner) receiveUnreported(t Transfer, units int64, at state.Time) {
 	if units <= 0 {
@@ -62,6 +100,7 @@ func (cs consigner) receiveUnreported(t Transfer, units int64, at state.Time) {
 	}
 	sh := cs.loadShelf(hold.Place{Location: t.Location, Pool: t.Pool})
 	cs.bookMovement(sh, &cs.accounts.InTransit, units, at, journal.Cause{Kind: journal.TransferIn, Document: t.Document})
+	cs.noteArrival(&t, sh, units, at)
 	if t.Earmark == nil {
 		sh.row.NotFound = sh.row.NotFound.afterReceipt(units, at)
 	}

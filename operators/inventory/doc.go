@@ -26,7 +26,7 @@
 // first, until the next count.
 //
 // Reservations do not stay above what is on hand, or an order would wait for goods that are gone. A
-// sale of a reserved unit takes it from the newest reservation, whose order gets a shortfall.
+// sale of a reserved unit takes it from the reservation that loses least, whose order gets a shortfall (shortfall.go).
 //
 // Counts and movements apply as of their event time, in any order of arrival within
 // [MovementsKept]. Otherwise a count that arrives late would undo the sales made since.

@@ -211,32 +211,21 @@ func (o *Operator) receiveStock(c operators.Context, e *event.StockReceived) err
 	if tx.rules.isBundle() && o.transfers.Stored(c, e.Transfer) == nil { // what was already on its way may arrive
 		return refuseBundleStock(c)
 	}
-	sh := tx.resolveShelf(e.Location, e.Pool)
+	sh, units := tx.resolveShelf(e.Location, e.Pool), e.Quantity
 	if e.SupplierOrder != "" {
 		o.receiveOrdered(c, sh.at, e)
+	} else if o.parcels.HasRows(c) {
+		units -= consigner{tx}.receiveByNumber(e, content)
 	}
-	if e.Transfer == "" {
-		tx.bookMovement(sh, &tx.accounts.Supplier, e.Quantity, c.EventTime(), journal.Cause{Kind: journal.Receipt, Document: e.Document, Detail: e.SupplierOrder})
-		sh.row.NotFound = sh.row.NotFound.afterReceipt(e.Quantity, c.EventTime())
-		tx.notifyGates(sh, 0, event.GoodsBooked{Kind: event.BookedReceipt, Document: e.Document, Quantity: e.Quantity, Time: c.EventTime()})
-		return tx.commit()
-	}
-	t, _ := o.transfers.Get(c, e.Transfer)
-	if t.Earmark != nil && t.Location == e.Location { // its order expects it in this pool
-		sh = tx.resolveShelf(t.Location, t.Pool)
-	}
-	scanned := min(e.Quantity, t.Scanned)
-	units := e.Quantity - scanned
-	if units > 0 {
-		tx.bookMovement(sh, &tx.accounts.InTransit, units, c.EventTime(), journal.Cause{Kind: journal.TransferIn, Document: e.Transfer, Detail: e.Document})
-	}
-	if t.Earmark == nil {
+	switch {
+	case units == 0:
+	case e.Transfer == "":
+		tx.bookMovement(sh, &tx.accounts.Supplier, units, c.EventTime(), journal.Cause{Kind: journal.Receipt, Document: e.Document, Detail: e.SupplierOrder})
 		sh.row.NotFound = sh.row.NotFound.afterReceipt(units, c.EventTime())
+		tx.notifyGates(sh, 0, event.GoodsBooked{Kind: event.BookedReceipt, Document: e.Document, Quantity: units, Time: c.EventTime()})
+	default:
+		tx.receiveTransferred(e.Transfer, units, e)
 	}
-	t.Document = e.Transfer
-	tx.notifyGates(sh, t.expectedUnits(), event.GoodsBooked{Kind: event.BookedTransferIn, Document: e.Transfer,
-		Quantity: t.Received + units - t.expectedUnits(), Time: c.EventTime()})
-	tx.updateTransfer(t, func(t *Transfer) { t.Received, t.Scanned = t.Received+units, t.Scanned-scanned }, sh)
 	return tx.commit()
 }
 
@@ -286,6 +275,7 @@ func (tx *txn) updateTransfer(t Transfer, change func(t *Transfer), seen *shelf)
 	change(&t)
 	if t.Earmark != nil { // goods that were received elsewhere become a shortfall, unless the store has others
 		t.Earmark = tx.o.book.ClaimArrived(tx.c, tx, t.Earmark, hold.Place{Location: t.Location, Pool: t.Pool}, t.Received-received)
+		consigner{tx}.forgetIfArrived(&t)
 	}
 	excess := max(0, t.Received-t.Sent) - t.Excess
 	t.Excess += excess

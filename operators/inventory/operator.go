@@ -143,6 +143,13 @@ type Operator struct {
 	Styles          operators.Broadcast[reference.Item] `name:"styles"`
 	styleEnquiries  operators.Table[StyleEnquiry]       `name:"style_enquiries" lifetime:"styleEnquiryKept"` // by a hash of the event's id
 
+	// For shortfalls.
+	HoldRanked operators.In[event.HoldRanked] `name:"hold.ranked" call:"rankHold" since:"feature.ShortfallRanks"`
+
+	// For parcels to pickup stores; see parcels.go.
+	parcels        operators.Table[ParcelLink]    `name:"parcel_links" lifetime:"TransferKept"`     // by store, number and transfer
+	parcelArrivals operators.Table[ParcelArrival] `name:"parcel_arrivals" lifetime:"MovementsKept"` // as movements, then by transfer
+
 	// For work that goes on in steps.
 	pendingCounts operators.Table[PendingCount] `name:"pending_counts" rows:"MaxShelves"`                                                      // as shelves
 	countSteps    operators.Steps               `name:"count" call:"continueCount" bound:"stepMovements" stepped_since:"feature.SteppedScans"` // id: its row
@@ -314,6 +321,8 @@ type Document struct {
 	Content uint64     `v:"content" since:"feature.DocumentContent"` // see [event.HashContent]
 
 	Quantity int64 `v:"quantity" since:"feature.Lists" rare:"true"` // of a receipt
+
+	Matched int64 `v:"matched" since:"feature.Parcels" rare:"true"` // of Quantity: the units that came in parcels to a pickup store
 }
 
 // Transfer is goods between two places, by the transfer's document number. One

@@ -139,6 +139,10 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.VariantAnswered = operators.On(d, "variant.answered", o.openEnquiries().addVariantAnswer)
 	o.Styles = operators.Reads[reference.Item](d, "styles")
 	o.styleEnquiries = operators.Keeps[StyleEnquiry](d, "style_enquiries", operators.Lifetime(styleEnquiryKept))
+	o.HoldRanked = operators.On(d, "hold.ranked", o.rankHold)
+	o.HoldRanked.Since = feature.ShortfallRanks
+	o.parcels = operators.Keeps[ParcelLink](d, "parcel_links", operators.Lifetime(TransferKept))
+	o.parcelArrivals = operators.Keeps[ParcelArrival](d, "parcel_arrivals", operators.Lifetime(MovementsKept))
 	o.pendingCounts = operators.Keeps[PendingCount](d, "pending_counts", operators.MaxRows(MaxShelves))
 	o.countSteps = operators.OnSteps(d, "count", operators.Steps{Bound: stepMovements, Since: feature.SteppedScans}, o.continueCount)
 	o.noticeRound = operators.Keeps[NoticeRound](d, "notice_round", operators.MaxRows(1))
@@ -976,8 +980,11 @@ func (x *Document) Visit(v state.Visitor) {
 		if e.Level() >= feature.DocumentContent {
 			e.End(e.Fields(1).Uint(x.Content))
 		}
-		if e.Level() >= feature.Lists && (x.Quantity != 0) {
+		if e.Level() >= feature.Lists && (x.Quantity != 0 || x.Matched != 0) {
 			e.End(e.Fields(1).Int(x.Quantity))
+		}
+		if e.Level() >= feature.Parcels && (x.Matched != 0) {
+			e.End(e.Fields(1).Int(x.Matched))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Int((*int64)(&x.Time))
@@ -987,12 +994,18 @@ func (x *Document) Visit(v state.Visitor) {
 		if d.Level() >= feature.Lists && d.VisitsRare(false) {
 			d.Fields(1).Int(&x.Quantity)
 		}
+		if d.Level() >= feature.Parcels && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.Matched)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(9)
 		if b.Level() >= feature.DocumentContent {
 			b.Add(9)
 		}
-		if b.Level() >= feature.Lists && (x.Quantity != 0) {
+		if b.Level() >= feature.Lists && (x.Quantity != 0 || x.Matched != 0) {
+			b.Add(9)
+		}
+		if b.Level() >= feature.Parcels && (x.Matched != 0) {
 			b.Add(9)
 		}
 	} else {
@@ -1000,8 +1013,11 @@ func (x *Document) Visit(v state.Visitor) {
 		if v.Level() >= feature.DocumentContent {
 			v.Uint("content", &x.Content)
 		}
-		if v.Level() >= feature.Lists && state.VisitsRare(v, x.Quantity != 0) {
+		if v.Level() >= feature.Lists && state.VisitsRare(v, x.Quantity != 0 || x.Matched != 0) {
 			v.Int("quantity", &x.Quantity)
+		}
+		if v.Level() >= feature.Parcels && state.VisitsRare(v, x.Matched != 0) {
+			v.Int("matched", &x.Matched)
 		}
 	}
 }
@@ -1112,6 +1128,33 @@ func (x *Unmet) Visit(v state.Visitor) {
 		v.String("day", &x.Day)
 		v.Int("customers", &x.Customers)
 		v.Int("anonymous", &x.Anonymous)
+		v.Int("units", &x.Units)
+	}
+}
+
+func (x *ParcelLink) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Transfer))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Transfer)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Transfer))
+	} else {
+		v.String("transfer", &x.Transfer)
+	}
+}
+
+func (x *ParcelArrival) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Transfer).Int(int64(x.Sent)).Int(int64(x.Arrived)).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Transfer).Int((*int64)(&x.Sent)).Int((*int64)(&x.Arrived)).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(32 + len(x.Transfer))
+	} else {
+		v.String("transfer", &x.Transfer)
+		v.Time("sent", &x.Sent)
+		v.Time("arrived", &x.Arrived)
 		v.Int("units", &x.Units)
 	}
 }

@@ -65,6 +65,9 @@ type Allocation struct {
 	Consign   operators.Out[event.ConsignmentMoved]   `name:"consignment.moved" since:"feature.ShipToStore"`
 	consigned operators.Table[consignedGoods]         `name:"consigned" lifetime:"Lifetime"`
 
+	// For shortfalls.
+	RankStock operators.Out[event.HoldRanked] `name:"hold.ranked" since:"feature.ShortfallRanks"`
+
 	// With the capacities.
 	CapacityAnswered operators.In[event.AvailabilityAnswered]   `name:"capacity.answered" call:"takeCapacityAnswer"`
 	CapacityHeld     operators.In[event.HoldAnswered]           `name:"capacity.hold.answered" call:"takeCapacityHold"`

@@ -214,6 +214,6 @@ func (sg *saga) fixPresent() {
 // leaveStore lets an order whose store was chosen for it have another, once it has nothing there any more.
 func (sg *saga) leaveStore() {
 	if x := sg.head.ReadExtras(); x.Pickup != nil && x.Pickup.Location == "" && sg.head.Reserved == 0 && (sg.head.IsReservation() || !sg.rows.HasShipped()) {
-		sg.head.EditExtras().Store = ""
+		sg.head.LeaveStore(sg.level)
 	}
 }

@@ -116,4 +116,7 @@ func (o *Order) bindParts(a *Allocation) {
 		parking: &a.parking, documentLog: &a.documentLog, returnBooker: &a.returnBooker, TotalsAdded: a.TotalsAdded,
 		Counted: a.Counted, ImportHold: a.ImportHold, PastDemand: a.PastDemand, marks: &a.Marks,
 		shortages: a.shortages, expiryTimer: a.expiryTimer}
+
+	o.ranker = ranker{call: c, RankStock: a.RankStock}
+	o.decision.ranker, o.picking.ranker, o.importer.ranker = &o.ranker, &o.ranker, &o.ranker
 }

@@ -3,6 +3,7 @@ package order
 import (
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
@@ -44,8 +45,12 @@ func (b *consignmentBook) sendGoods(c operators.Context, k *packer, document str
 			g.From = orderrow.AddPart(g.From, event.Part{Location: p.From.Location, Pool: p.From.Pool, Quantity: p.From.Quantity})
 		}
 		b.goods.Set(c, operators.RowKey(document)+operators.RowNumber(uint64(g.Claim))+operators.RowNumber(uint64(i)), g)
-		b.Moved.Emit(c, sku, &event.ConsignmentMoved{Order: c.Key(), Claim: g.Claim, Step: event.ConsignmentSent,
-			Location: g.Store, Pool: k.atStore.Pool, Parts: k.parts[sku], Time: at})
+		sent := &event.ConsignmentMoved{Order: c.Key(), Claim: g.Claim, Step: event.ConsignmentSent,
+			Location: g.Store, Pool: k.atStore.Pool, Parts: k.parts[sku], Time: at}
+		if c.Level() >= feature.Parcels {
+			sent.Document = document
+		}
+		b.Moved.Emit(c, sku, sent)
 	}
 	b.rows.Head.EditExtras().Consigned++
 	if k.isAwaited { // the goods count as picked, so that no edit moves them, and the store has yet to get them ready

@@ -30,6 +30,7 @@ type decision struct {
 	parking   *intake.Parking
 	changes   *changeLog
 	watcher   *watcher
+	ranker    *ranker
 
 	Reserved       operators.Out[event.ReservationDecided]
 	DecideStock    operators.Out[event.HoldDecided]
@@ -121,6 +122,9 @@ func (d *decision) decideAttempt(a *attempt) {
 	due := expires
 	if d.watcher.isOn() {
 		due = d.dateParts(present, expires)
+	}
+	if a.extras.Pickup != nil || a.market.AnyExcluded || a.holdsUnits() {
+		d.rankClaims()
 	}
 	d.publishDecision()
 	if a.extras.Hold != nil && d.allocated > 0 {
@@ -316,7 +320,7 @@ func (d *decision) finishAttempt(expires, due state.Time) {
 		d.stepTimer.Clear(d.c, timerStep)
 	}
 	if d.market.SeeksStore() && len(d.usedPlaces()) > 0 { // the pickup stays at the store that was found
-		d.head.EditExtras().Store = d.market.Places[d.usedPlaces()[0]].Location
+		d.settleStore(d.market.Places[d.usedPlaces()[0]].Location)
 	}
 	if len(d.waiting) > 0 { // once is enough, since supply starts an attempt for one SKU
 		d.waiting[0].FullDays = listFullDays(d.rows, &d.market, d.waiting[0].SKU)

@@ -38,6 +38,7 @@
 //
 // What only some orders use has a file each, and is switched on by the head's [orderrow.Extras]: bundle.go, pickup.go, tostore.go,
 // deliveries.go for delivery services, reservation.go, and held.go for an attempt that begins with units in hand.
+// rank.go tells SKUs which orders should be the last to lose units in a shortfall.
 // sentlines.go completes an order that arrives as one row for each line.
 // quote.go runs steps 1 to 6 without storing or sending anything.
 // imported.go takes in what another system has sold and served, and pastsales.go counts it in the reports.

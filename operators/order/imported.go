@@ -67,6 +67,8 @@ func (o *Order) importRow(e *event.OrderImported, known bool) error {
 // importer takes in an order that another system has placed, and what became of it there.
 type importer struct {
 	*call
+	ranker *ranker
+
 	totals       *totalSender
 	changes      *changeLog
 	notifier     *notifier

@@ -131,6 +131,7 @@ func (im *importer) finishImport() {
 	}
 	sum.emit()
 	im.head.BecomeDecided(im.level)
+	im.ranker.rankImported()
 	if im.head.Reserved == 0 {
 		im.head.Expiry = 0
 	} else {

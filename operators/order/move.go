@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
@@ -31,10 +32,14 @@ type mover struct {
 
 // beginMove starts an attempt for the movable units of some lines, or with none of all. If it can't, it changes
 // nothing and says why.
-func (mv *mover) beginMove(m *orderrow.Move, only []event.HoldPart) (obstacle string) {
+func (mv *mover) beginMove(m *orderrow.Move, only []event.HoldPart, mayChangeStore bool) (obstacle string) {
 	demands, obstacle := m.ListDemands(&mv.rows, only)
 	if obstacle != "" {
 		return obstacle
+	}
+	if store := mv.head.ReadExtras().Store; m.ChangesStore && store != "" && !mayChangeStore {
+		return "the customer expects to collect the order at " + store + "; " +
+			"to change the pickup store, set change_pickup_store (--change-pickup-store)"
 	}
 	for i := range demands {
 		mv.rows.SetDemand(&demands[i])
@@ -109,8 +114,20 @@ func (d *decision) rememberMove(m *orderrow.Move, reason string) {
 	}
 	d.rejections.Delete(d.c, m.To)
 	if m.ChangesStore {
-		x.Store = m.To
+		d.settleStore(m.To)
 	}
+}
+
+// settleStore makes a store the one at which the customer collects the order, and publishes a change of store.
+func (d *decision) settleStore(store string) {
+	x := d.head.EditExtras()
+	former := cmp.Or(x.Store, x.FormerStore)
+	x.Store, x.FormerStore = store, ""
+	if former == "" || former == store || d.level < feature.Parcels || d.head.IsReservation() {
+		return
+	}
+	d.changes.publishChange(event.OrderChanged{Change: event.ChangePickupMoved, At: d.c.LogTime(), Location: store,
+		Because: "the pickup store has changed from " + former + " to " + store})
 }
 
 // mayReadmit reports whether an attempt that lacks units has yet to try the places that units were moved away from.

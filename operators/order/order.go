@@ -25,6 +25,7 @@ type Order struct {
 	reporter reporter
 	releaser releaser
 	watcher  watcher
+	ranker   ranker
 
 	consignments consignmentBook
 	coupons      *couponBook

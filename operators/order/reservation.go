@@ -16,7 +16,7 @@ import (
 // and its lines count as shipped what orders have taken over. It takes no capacity and enters no totals.
 
 // ReservationPrefix begins the key of a reservation.
-const ReservationPrefix = "reservation/"
+const ReservationPrefix = event.ReservationPrefix
 
 // Bounds of a reservation.
 const (

@@ -59,7 +59,8 @@ func (n *network) tellOfPickup(document string) {
 	case 10:
 		n.Tell("shipment.voided", &event.ShipmentVoided{Order: number, Document: parcel})
 	case 11, 12:
-		n.Tell("stock.received", &event.StockReceived{SKU: sku, Location: pickOne(r, "shop", place), Quantity: 1, Transfer: pickOne(r, "", "pickup-"+number+"-1")})
+		n.Tell("stock.received", &event.StockReceived{SKU: sku, Location: pickOne(r, "shop", place), Quantity: 1, Document: pickOne(r, "", parcel, number),
+			Transfer: pickOne(r, "", "", parcel, "pickup-"+number+"-1")})
 	default:
 		n.Tell("stock.counted", &event.StockCounted{SKU: sku, Location: place, Quantity: r.Int64N(5)})
 	}

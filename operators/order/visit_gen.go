@@ -43,6 +43,8 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.AskBackorder = operators.Emits[event.BackorderRequested](d, "backorder.asked")
 	o.Consign = operators.Emits[event.ConsignmentMoved](d, "consignment.moved")
 	o.Consign.Since = feature.ShipToStore
+	o.RankStock = operators.Emits[event.HoldRanked](d, "hold.ranked")
+	o.RankStock.Since = feature.ShortfallRanks
 	o.AskCapacity = operators.Emits[event.AvailabilityRequested](d, "capacity.asked")
 	o.HoldCapacity = operators.Emits[event.HoldRequested](d, "capacity.hold.asked")
 	o.DecideCapacity = operators.Emits[event.HoldDecided](d, "capacity.hold.decided")

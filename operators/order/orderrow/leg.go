@@ -3,6 +3,7 @@ package orderrow
 import (
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 )
 
@@ -28,6 +29,16 @@ func (h *Head) FindLeg(p *ReservedPart) Leg {
 		return ToBeSent
 	}
 	return AtStore
+}
+
+// LeaveStore frees a pickup from its store. The order remembers that store until it has a new one, because the
+// customer must be told if the two differ.
+func (h *Head) LeaveStore(level uint8) {
+	x := h.EditExtras()
+	if x.Store != "" && level >= feature.Parcels {
+		x.FormerStore = x.Store
+	}
+	x.Store = ""
 }
 
 // IsOnItsWay reports whether a claim is that of a consignment which has not arrived.

@@ -53,6 +53,8 @@ type Extras struct {
 
 	// StoreWaits remembers [Rows.AwaitsSource], so that the end of the wait is noticed.
 	StoreWaits bool `v:"store_waits" since:"feature.Deadlines" rare:"true"`
+
+	FormerStore string `v:"former_store" since:"feature.Parcels" rare:"true"` // see [Head.LeaveStore]
 }
 
 // StoreTerms writes terms into the head. Lines, buyer and reservation are stored when they are acted on.

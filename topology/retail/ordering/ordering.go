@@ -134,6 +134,7 @@ func (s *stages) connectHolds(b *topology.Builder) {
 	topology.Connect(b, s.allocation.ReleaseStock, s.inventory.HoldReleased)
 	topology.Connect(b, s.allocation.SettleStock, s.inventory.HoldSettled)
 	topology.Connect(b, s.allocation.MoveStock, s.inventory.HoldMoved)
+	topology.Connect(b, s.allocation.RankStock, s.inventory.HoldRanked)
 	topology.Connect(b, s.allocation.Consign, s.inventory.Consigned)
 	topology.Connect(b, s.allocation.AskBackorder, s.inventory.BackorderAsked)
 	topology.Connect(b, s.inventory.Answered, s.allocation.StockAnswered)

@@ -9,6 +9,7 @@
   import Dialog from "$ui/Dialog.svelte";
   import Form from "$ui/Form.svelte";
   import Notice from "$ui/Notice.svelte";
+  import Tick from "$ui/Tick.svelte";
   import CostComparison from "./CostComparison.svelte";
   import SuggestedInput from "./SuggestedInput.svelte";
   import { type Action, actionTexts, intervene } from "./interventions";
@@ -36,6 +37,7 @@
   let to = $state("");
   let from = $state("");
   let reason = $state("");
+  let changesStore = $state(false);
   // Half a name would only be refused, so the preview waits for a pause in the typing.
   $effect(() => {
     const name = typed.trim();
@@ -43,7 +45,12 @@
     return () => clearTimeout(timer);
   });
 
-  const wish = $derived({ action, to: to || undefined, from: from || undefined });
+  const wish = $derived({
+    action,
+    to: to || undefined,
+    from: from || undefined,
+    change_pickup_store: changesStore || undefined,
+  });
   const isComplete = $derived(action !== "move" || to !== "");
   const seesPreviews = session.allows("/v1/orders/{order}/previews", "post");
   // A preview holds up its group as long as a decision does, so it is not repeated.
@@ -90,6 +97,11 @@
           {#each now.places as place (place)}<option value={place}>{t("Units at {place}", { place })}</option>{/each}
         </select>
       </label>
+    {/if}
+    {#if moves && order.pickup && !order.pickup.ship_to_store}
+      <Tick label={t("The customer will collect the order at the new location")}>
+        <input type="checkbox" bind:checked={changesStore} />
+      </Tick>
     {/if}
     {#if seesPreviews}<CostComparison {order} {after} />{/if}
     {#if preview.error}

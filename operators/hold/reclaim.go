@@ -1,0 +1,93 @@
+package hold
+
+import (
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+)
+
+// Shortfall says how many reserved units are missing at a place.
+type Shortfall struct {
+	At        Place
+	Units     int64
+	Elsewhere int64 // how many units other locations could promise instead
+}
+
+// ReclaimUnits takes the missing units back from the decided holds that lose least, and calls fn with each claim and
+// the parts that it has lost, last line first. At most budget claims are touched. A step of building the index uses
+// up the budget, unless it is the last step.
+//
+// It returns the rest of the budget, and the units that are still missing. With budget left, undecided holds cover
+// those units, which are reclaimed when the holds are decided.
+func (b *Book) ReclaimUnits(c operators.Context, r Resource, s Shortfall, budget int,
+	fn func(claim *Claim, lost []event.HoldPart)) (int, int64) {
+	isRanked := c.Level() >= feature.ShortfallRanks
+	if budget == 0 || !b.extendIndex(c) || isRanked && !b.rankOldRows(c, s.At) {
+		return 0, s.Units
+	}
+	for ; s.Units > 0 && budget > 0; budget-- {
+		key := firstClaim(c, b.decided, s.At)
+		if key == "" {
+			break
+		}
+		claim, units := b.readDecided(c, key), s.Units
+		if isRanked {
+			claim, units = b.chooseLoser(c, r, &s, claim)
+		}
+		if units <= 0 {
+			break
+		}
+		before, rank := claim, claim.findRank(s.At.Location)
+		lost := b.removeParts(c, r, &claim, listLastParts(&claim, s.At, units))
+		for _, p := range lost {
+			s.Units -= p.Quantity
+			if rank != event.RankCart { // an order is sourced again before a cart
+				s.Elsewhere -= p.Quantity
+			}
+		}
+		fn(&before, lost)
+	}
+	return budget, s.Units
+}
+
+// chooseLoser returns the claim that loses units next, and the most units that it may lose. first is the first claim
+// in the index of the place.
+func (b *Book) chooseLoser(c operators.Context, r Resource, s *Shortfall, first Claim) (loser Claim, units int64) {
+	loser = first
+	if lowest := first.findRank(s.At.Location); lowest != event.RankCart && s.Elsewhere <= 0 {
+		// No order can be served elsewhere, so all unpicked orders lose the same, and the newest goes first.
+		for rank := lowest + 1; rank < event.RankPicking; rank++ {
+			if _, p := operators.Seek(c, b.decided, string(appendRankPrefix(s.At, rank)), ""); p != nil {
+				if other := b.readDecided(c, p.Claim); other.Number > loser.Number {
+					loser = other
+				}
+			}
+		}
+	}
+	if loser.findRank(s.At.Location) > event.RankMovable { // an order that is still deciding loses less
+		return loser, s.Units - r.Marks(s.At).Undecided
+	}
+	return loser, s.Units
+}
+
+// readDecided returns a claim that the index names.
+func (b *Book) readDecided(c operators.Context, key string) Claim {
+	claim, isOpen := b.claims.read(c, key)
+	if !isOpen || claim.State != Decided {
+		panic("hold: the index names a claim that is not decided")
+	}
+	return claim
+}
+
+// listLastParts returns up to some units of a claim at a place, last line first.
+func listLastParts(claim *Claim, at Place, units int64) (parts []event.HoldPart) {
+	for i := len(claim.Parts) - 1; i >= 0 && units > 0; i-- {
+		p := claim.Parts[i]
+		if (Place{p.Location, p.Pool}) == at && p.Quantity > 0 {
+			p.Quantity = min(p.Quantity, units)
+			units -= p.Quantity
+			parts = append(parts, p)
+		}
+	}
+	return parts
+}

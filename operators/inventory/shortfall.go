@@ -1,0 +1,100 @@
+package inventory
+
+import (
+	"slices"
+
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
+)
+
+// rankHold records how much an order would lose in a shortfall. It changes no shelf.
+func (o *Operator) rankHold(c operators.Context, e *event.HoldRanked) error {
+	o.book.RankHold(c, e)
+	return nil
+}
+
+// stepReclaimed is small because each order that loses units may be decided again within the same message.
+//
+// Limit (stock): Orders whose reservations are revoked per step after a stock shortfall.
+// Beyond (steps): The rest follow immediately.
+const stepReclaimed = 32
+
+// reclaimShortfalls takes reservations back where less is on hand than is reserved.
+func (tx *txn) reclaimShortfalls() {
+	for i := 0; i < len(tx.shelves); i++ {
+		if row := &tx.shelves[i].row; row.Marks.Reserved > row.OnHand {
+			tx.reclaimShelves()
+			return
+		}
+	}
+}
+
+func (tx *txn) reclaimShelves() {
+	budget, isRanked := limitsOf(tx.c).reclaimed, tx.c.Level() >= feature.ShortfallRanks
+	var found []*event.ShortfallFound
+	noteLoss := func(claim *hold.Claim, parts []event.HoldPart) {
+		found = append(found, tx.describeShortfall(claim, parts))
+	}
+	for i := 0; i < len(tx.shelves); i++ {
+		sh := tx.shelves[i]
+		short := sh.row.Marks.Reserved - sh.row.OnHand
+		if short <= 0 {
+			continue
+		}
+		s := hold.Shortfall{At: sh.at, Units: short}
+		if budget > 0 && isRanked {
+			s.Elsewhere = tx.countElsewhere(sh.at.Location, short)
+		}
+		if budget, short = tx.o.book.ReclaimUnits(tx.c, tx, s, budget, noteLoss); budget == 0 && short > 0 {
+			sh.unfinished = true
+		}
+	}
+	if isRanked { // the order that loses most gets the first chance of a replacement
+		slices.Reverse(found)
+	}
+	for _, e := range found {
+		tx.o.Shortfall.Emit(tx.c, e.Order, e)
+	}
+}
+
+func (tx *txn) describeShortfall(claim *hold.Claim, parts []event.HoldPart) *event.ShortfallFound {
+	left := sumUnits(claim.Parts) - sumUnits(parts)
+	if claim.Attempt > event.ConsignmentClaims { // such a claim grows, but its order tells shortfalls apart by what is left
+		if t, _ := tx.o.transfers.Get(tx.c, event.NameConsignment(claim.Order, claim.Attempt)); t.Earmark != nil {
+			left += sumUnits(t.Earmark.Lines)
+		}
+	}
+	return &event.ShortfallFound{Order: claim.Order, Attempt: claim.Attempt, SKU: tx.c.Key(), Left: left, Parts: parts}
+}
+
+// Limit (stock): Stock pools that a shortfall checks for replacement units.
+// Beyond (forgets unchecked_pools): The SKU is assumed to be available elsewhere, so an unpicked delivery loses its
+// units before an unpicked pickup. The metric counts the shortfalls that reach the limit without finding enough units.
+const maxCheckedShelves = 256
+
+// countElsewhere returns how many of the wanted units other locations could promise.
+func (tx *txn) countElsewhere(location string, wanted int64) (units int64) {
+	seen := 0
+	tx.o.shelves.Scan(tx.c, "", func(_ string, row *Shelf) bool {
+		if seen++; seen > maxCheckedShelves {
+			operators.CountForgotten(tx.c, "unchecked_pools", 1)
+			units = wanted
+			return false
+		}
+		if sh := tx.loadedShelf(row.place()); sh != nil {
+			row = &sh.row
+		}
+		if row.Location != location {
+			units += tx.finder.publishedATP(row)
+		}
+		return units < wanted
+	})
+	return min(units, wanted)
+}
+
+// mayStayOverbooked reports whether a shelf's shortfall may wait for its undecided holds; see [hold.Book.ReclaimUnits].
+func (tx *txn) mayStayOverbooked(s *Shelf) bool {
+	return tx.c.Level() >= feature.ShortfallRanks && s.Marks.Reserved-s.Marks.Undecided <= s.OnHand
+}

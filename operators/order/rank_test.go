@@ -1,0 +1,97 @@
+package order_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/state"
+)
+
+// More reservations than one step can index are stored before ranks exist, with and without the index of that level.
+func TestShortfallRanksOlderReservations(t *testing.T) {
+	const orders = 1200
+	for _, isIndexed := range []bool{false, true} {
+		rig, err := operatortest.NewRigAt(feature.ShortfallRanks-1, 1, buildPlan(t), start)
+		if err != nil {
+			t.Fatal(err)
+		}
+		onHand := int64(orders + 2)
+		loseUnit := func() (losers []string) {
+			onHand--
+			effects := tell(t, rig, "stock.counted", &event.StockCounted{SKU: "A", Location: "shop", Quantity: onHand})
+			later, err := rig.Step(state.Second)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, r := range slices.Concat(effects.Records, later.Records) {
+				if r.Type == "allocation.released" || r.Type == "reservation.released" {
+					losers = append(losers, r.Key)
+				}
+			}
+			return losers
+		}
+		expectLoser := func(want string) {
+			t.Helper()
+			if got := loseUnit(); !slices.Equal(got, []string{want}) {
+				t.Fatalf("indexed %t: the shortfall takes from %v; want %s", isIndexed, got, want)
+			}
+		}
+		tell(t, rig, "location", &event.Location{Location: "shop"})
+		tell(t, rig, "stock.counted", &event.StockCounted{SKU: "A", Location: "shop", Quantity: onHand})
+		line := event.Line{Line: 1, SKU: "A", Quantity: 1}
+		tell(t, rig, "reservation.placed", &event.ReservationPlaced{Reservation: "cart", Owner: "web",
+			Channel: "own_online", Expires: start + state.Day, Lines: []event.Line{line}})
+		for i := range orders + 1 {
+			tell(t, rig, "order.placed", newOrder(fmt.Sprint("O", i), line))
+		}
+		if isIndexed {
+			expectLoser(fmt.Sprint("O", orders))
+		} else {
+			tell(t, rig, "order.cancelled", &event.OrderCancelled{Order: fmt.Sprint("O", orders)})
+			loseUnit()
+		}
+		newest := &event.OrderProgress{Order: fmt.Sprint("O", orders-1)}
+		tell(t, rig, "order.ready", newest)
+		if err := rig.Raise(feature.ShortfallRanks); err != nil {
+			t.Fatal(err)
+		}
+		tell(t, rig, "order.ready", newest) // the SKU has not heard of the first report
+		tell(t, rig, "order.cancelled", &event.OrderCancelled{Order: fmt.Sprint("O", orders-2)})
+		loseUnit()
+		expectLoser("reservation/cart")
+		expectLoser(fmt.Sprint("O", orders-3))
+	}
+}
+
+// In any interleaving, a ready pickup keeps its unit against an order that is being decided during the sale.
+func TestReadyPickupOutlastsUndecidedOrder(t *testing.T) {
+	plan := retailPlan(t)
+	for seed := range uint64(200) {
+		n := newNetwork(plan, seed)
+		n.Tell("location", &event.Location{Location: "shop"})
+		for _, sku := range []string{"A", "B"} {
+			n.Tell("stock.counted", &event.StockCounted{SKU: sku, Location: "shop", Quantity: 2})
+		}
+		n.Settle()
+		pickup := newOrder("pickup", event.Line{SKU: "A", Quantity: 1})
+		pickup.Pickup = &event.Pickup{Location: "shop"}
+		n.Tell("order.placed", pickup)
+		n.Tell("order.ready", &event.OrderProgress{Order: "pickup"})
+		n.Settle()
+		rival := newOrder("rival", event.Line{SKU: "A", Quantity: 1}, event.Line{SKU: "B", Quantity: 1})
+		n.Tell("order.placed", rival)
+		for range n.Rand.IntN(16) {
+			n.Step()
+		}
+		n.Tell("stock.adjusted", &event.StockAdjusted{SKU: "A", Location: "shop", Quantity: -1})
+		n.Settle()
+		n.verify(t, seed, pickup, rival)
+		if l := n.line(t, "pickup", 1); l.Reserved() != 1 {
+			t.Fatalf("seed %d: the pickup has lost its unit: %+v", seed, l)
+		}
+	}
+}

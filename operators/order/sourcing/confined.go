@@ -1,0 +1,31 @@
+package sourcing
+
+import "strings"
+
+// IsConfined reports whether other locations have an SKU, but the order may use only one location for it.
+func (m *Market) IsConfined(s *SKU) bool {
+	usable, isAnyBarred := -1, false
+	for i := range s.Offers {
+		f := &s.Offers[i]
+		switch {
+		case potentialATP(f.At) <= 0:
+		case isLastingExclusion(f.Why):
+			isAnyBarred = true
+		case usable >= 0 && usable != f.Place:
+			return false
+		default:
+			usable = f.Place
+		}
+	}
+	return isAnyBarred
+}
+
+// isLastingExclusion reports whether a reason excludes a location for this order in particular, and will probably do so
+// in a later attempt too.
+func isLastingExclusion(why string) bool {
+	switch why {
+	case whyRejected, whyOtherGroup, WhyLate, whyNoService:
+		return true
+	}
+	return strings.HasPrefix(why, RulePrefix)
+}
