@@ -20,6 +20,7 @@ import (
 type timetable struct {
 	Load
 	outage   sim.Outage
+	groups   int
 	consents [persons][]consentChange
 	clicks   map[string]click // by event id
 	outcomes []string         // what the cluster has made of it, sorted
@@ -53,7 +54,9 @@ func CompareOutage(cfg sim.Config) (*sim.Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	newTimetable := func() *timetable { return &timetable{Load: *shop, outage: outage, clicks: map[string]click{}} }
+	newTimetable := func() *timetable {
+		return &timetable{Load: *shop, outage: outage, groups: cfg.Groups, clicks: map[string]click{}}
+	}
 	live, down := newTimetable(), newTimetable()
 	cfg.Outage = &sim.Outage{}
 	first, err := sim.Run(cfg, live, live.Check, live.checkConsent, live.noteOutcomes)
@@ -96,7 +99,7 @@ func (t *timetable) Produce(r *rand.Rand, start state.Time, emit func(sim.Input)
 		if len(open) > 2 || len(open) > 0 && (after >= end || r.IntN(4) == 0) {
 			t.endOrder(r, open[0], start+after, later)
 			open = open[1:]
-		} else if order := t.changeGoods(r, start+after, later); order != "" {
+		} else if order := t.changeGoods(r, start+after, open, later); order != "" {
 			open = append(open, order)
 		}
 		t.actAsShopper(r, start+after, later)
@@ -129,14 +132,15 @@ func (t *timetable) sendLocation(r *rand.Rand, i int, at state.Time, emit func(s
 }
 
 // changeGoods sends a receipt, a count, new costs of a place or an order, whose number it returns.
-func (t *timetable) changeGoods(r *rand.Rand, at state.Time, emit func(sim.Input)) (order string) {
+func (t *timetable) changeGoods(r *rand.Rand, at state.Time, open []string, emit func(sim.Input)) (order string) {
 	const scarce = 3 // SKUs
 	sku, place, document := r.IntN(scarce), locationName(r.IntN(places)), fmt.Sprint("d-", t.n)
 	switch n := r.IntN(10); {
 	case n < 4:
 		t.sendEvent(emit, retail.TopicStock, "stock.received", at, &event.StockReceived{SKU: skuName(sku), Location: place, Quantity: 1 + r.Int64N(3), Document: document}, 0)
 	case n < 5:
-		t.sendEvent(emit, retail.TopicStock, "stock.counted", at, &event.StockCounted{SKU: skuName(sku), Location: place, Quantity: r.Int64N(2), Document: document}, 0)
+		units := max(r.Int64N(2), t.findLeastCount(skuName(sku), open))
+		t.sendEvent(emit, retail.TopicStock, "stock.counted", at, &event.StockCounted{SKU: skuName(sku), Location: place, Quantity: units, Document: document}, 0)
 	case n < 6:
 		t.sendLocation(r, r.IntN(places), at, emit)
 	default:
@@ -149,6 +153,24 @@ func (t *timetable) changeGoods(r *rand.Rand, at state.Time, emit func(sim.Input
 		return o.Order
 	}
 	return ""
+}
+
+// findLeastCount returns the lowest count of an SKU that takes units from no more than one of the open orders. Two
+// orders that lose units together are sourced again at the same time. If they are in different groups, message delays
+// decide which order gets the better location, with or without an outage. V16 can therefore not compare such decisions.
+func (t *timetable) findLeastCount(sku string, open []string) int64 {
+	var orders, units int64
+	for _, o := range t.placed {
+		for _, l := range o.Lines {
+			if l.SKU == sku && slices.Contains(open, o.Order) {
+				orders, units = orders+1, units+l.Quantity
+			}
+		}
+	}
+	if t.groups == 1 || orders < 2 {
+		return 0
+	}
+	return units - 1
 }
 
 func (t *timetable) endOrder(r *rand.Rand, order string, at state.Time, emit func(sim.Input)) {
