@@ -23,6 +23,8 @@ type attempt struct {
 	parcels    operators.Table[orderrow.Parcel]
 	rejections operators.Table[orderrow.Rejection]
 
+	earlierDates operators.Table[orderrow.Deliveries]
+
 	c       operators.Context
 	level   uint8
 	head    *orderrow.Head

@@ -68,7 +68,8 @@ func (o *Order) bindParts(a *Allocation) {
 		DecideCapacity: a.DecideCapacity, ReleaseCapacity: a.ReleaseCapacity, parcels: a.parcels}
 	o.planner = planner{call: c, Compared: a.Compared}
 	for i := range o.planner.attempts {
-		o.planner.attempts[i] = attempt{rows: &o.rows, shared: &o.shared, parcels: a.parcels, rejections: a.rejections}
+		o.planner.attempts[i] = attempt{rows: &o.rows, shared: &o.shared, parcels: a.parcels, rejections: a.rejections,
+			earlierDates: a.deliveries}
 	}
 	o.decision = decision{totals: &o.totals, notifier: &o.notifier, reporter: &o.reporter, releaser: &o.releaser,
 		requester: &o.requester, parking: &a.parking, Reserved: a.Reserved, DecideStock: a.DecideStock,

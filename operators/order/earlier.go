@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 )
@@ -35,8 +36,13 @@ func (a *attempt) describeEarlier() {
 			return false
 		}
 		e.HasParcel = e.HasParcel || l.Shipped > 0 && !l.WithoutStock
+		move := a.running.Move
 		for i := range l.Parts {
-			a.notePart(&l.Parts[i])
+			if part := &l.Parts[i]; move == nil || !move.Takes(part) {
+				a.notePart(part)
+			} else if !e.HasParcel {
+				e.HasParcel = a.countDemanded(l) < move.CountMovable(l) // some units stay behind
+			}
 		}
 		return true
 	})
@@ -45,12 +51,18 @@ func (a *attempt) describeEarlier() {
 	}
 }
 
+// countDemanded returns how many units of a line the attempt is about.
+func (a *attempt) countDemanded(l *orderrow.Line) int64 {
+	a.demands = a.rows.ListDemands(a.demands[:0], l.SKU)
+	if at := slices.IndexFunc(a.demands, func(d *orderrow.Demand) bool { return d.Line == l.Line }); at >= 0 {
+		return a.demands[at].Quantity
+	}
+	return 0
+}
+
 // notePart notes the parcel of a reserved part.
 func (a *attempt) notePart(part *orderrow.ReservedPart) {
 	e, decision := &a.earlier, part.DecidedBy()
-	if move := a.running.Move; move != nil && slices.Contains(move.From, part.Location) {
-		return
-	}
 	e.HasParcel = true
 	if e.FindOpen(part.Location) != nil || a.holdsUnits() || a.rows.IsPicked(part.Location, decision) {
 		return
@@ -62,6 +74,13 @@ func (a *attempt) notePart(part *orderrow.ReservedPart) {
 	open := sourcing.OpenParcel{Location: part.Location, Attempt: findParcelOwner(a.c, a.parcels, decision, part.Location)}
 	if parcel := a.parcels.Stored(a.c, orderrow.ParcelRow(open.Attempt, part.Location)); parcel != nil {
 		open.Capacity = parcel.Capacity
+	}
+	open.Service = part.Service // which is stored only for deadlines
+	if dates := a.earlierDates.Stored(a.c, orderrow.AttemptRow(decision)); dates != nil {
+		isOfParcel := func(d event.Delivery) bool { return d.Location == part.Location && !d.Backordered }
+		if at := slices.IndexFunc(dates.List, isOfParcel); at >= 0 {
+			open.Service = dates.List[at].Service
+		}
 	}
 	e.Open = append(e.Open, open)
 }
@@ -80,10 +99,10 @@ func (d *decision) joinParcels() (locations []string) {
 		operators.CountForgotten(d.c, "open_parcels", 1)
 	}
 	for _, k := range d.usedPlaces() {
-		open := d.earlier.FindOpen(d.market.Places[k].Location)
-		if open == nil {
+		if !d.market.Places[k].Joins {
 			continue
 		}
+		open := d.earlier.FindOpen(d.market.Places[k].Location)
 		locations = append(locations, open.Location)
 		row := orderrow.ParcelRow(open.Attempt, open.Location)
 		if parcel, isLimited := d.parcels.Get(d.c, row); isLimited {

@@ -113,7 +113,12 @@ func (d *decision) rememberMove(m *orderrow.Move, reason string) {
 	if m.To == "" {
 		return
 	}
-	d.rejections.Delete(d.c, m.To)
+	if r, _ := d.rejections.Get(d.c, m.To); len(r.SKUs) > 0 { // those are still missing there
+		r.IsMove = false
+		d.rejections.Set(d.c, m.To, r)
+	} else {
+		d.rejections.Delete(d.c, m.To)
+	}
 	if m.ChangesStore {
 		d.settleStore(m.To)
 	}

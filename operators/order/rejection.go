@@ -21,8 +21,7 @@ const maxMissingSKUs = 32
 func (ra *reallocator) recordRejection(p *intake.Parked, skus []string) {
 	next := orderrow.Rejection{Attempt: ra.head.Attempt, Reason: p.Reason}
 	before := ra.rejections.Stored(ra.c, p.Location)
-	isAboutGoods := len(p.Lines) > 0 || intake.MeansNotFound(p.Reason)
-	if ra.level >= feature.WholeOrders && isAboutGoods && (before == nil || !before.IsOfWholeOrder()) {
+	if ra.level >= feature.WholeOrders && (before == nil || !before.IsOfWholeOrder()) && ra.isAboutGoods(p) {
 		if before != nil {
 			skus, next.IsMove = append(skus, before.SKUs...), before.IsMove
 		}
@@ -34,6 +33,18 @@ func (ra *reallocator) recordRejection(p *intake.Parked, skus []string) {
 		operators.CountForgotten(ra.c, "missing_skus", 1)
 	}
 	ra.rejections.Set(ra.c, p.Location, next)
+}
+
+// isAboutGoods reports whether an applied rejection concerns only its SKUs. A busy store may list all its lines too.
+func (ra *reallocator) isAboutGoods(p *intake.Parked) (isAbout bool) {
+	if intake.MeansNotFound(p.Reason) || len(p.Lines) > 0 && p.Reason == "" {
+		return true
+	}
+	ra.rows.ScanLines(func(l *orderrow.Line) bool { // The location keeps other units.
+		isAbout = slices.ContainsFunc(l.Parts, func(part orderrow.ReservedPart) bool { return part.Location == p.Location })
+		return !isAbout
+	})
+	return isAbout
 }
 
 // IsRejectedBy implements [sourcing.Order].
@@ -48,7 +59,7 @@ func (a *attempt) IsRejectedBy(location string) bool {
 		return true
 	default:
 		isNotMissing := func(s sourcing.SKU) bool { return !slices.Contains(r.SKUs, s.Name) }
-		return len(r.SKUs) > 0 && !slices.ContainsFunc(a.market.SKUs, isNotMissing)
+		return len(a.market.SKUs) > 0 && !slices.ContainsFunc(a.market.SKUs, isNotMissing)
 	}
 }
 

@@ -42,6 +42,11 @@ func explainLoss(o *Allocation, r operators.Reader, d *DecisionState, location s
 	past.fillRequest(countFree)
 	m := &past.market
 	m.Started, m.Now, m.MayBeRejected, m.CapacitiesAsked = d.Decision.Time, d.Decision.Time, d.Decision.Attempt > 1, false
+	mayServe := func(l explanation.LineExplanation) bool { return !past.IsMissingAt(location, l.SKU) }
+	if m.MayBeRejected && len(d.Lines) > 0 && !slices.ContainsFunc(d.Lines, mayServe) {
+		a.Because = reasonRejected
+		return a
+	}
 	m.Earlier = &sourcing.Earlier{HasParcel: d.Decision.IsLaterParcel}
 	a.Because = explanation.DescribeLoss(m.AssessAlone(order.c, &order.shared.load().network, location), d.Decision.Cost.Total, listAllocated(&order.rows, d))
 	return a

@@ -36,14 +36,6 @@ func (d *Decision) render(h *Subject) (row DecisionRow, listed []PlaceTerms) {
 		return row, nil
 	}
 	k := newFactReader(d.Plan)
-	row.IsLaterParcel = k.notes&noteLaterParcel != 0
-	switch {
-	case d.Failed:
-	case k.notes&noteProven != 0:
-		row.Optimality = Proven
-	case k.notes&noteNotProven != 0:
-		row.Optimality = NotProven
-	}
 	row.Places = make([]PlaceTerms, k.readCount())
 	name := ""
 	for i := range row.Places {
@@ -53,6 +45,14 @@ func (d *Decision) render(h *Subject) (row DecisionRow, listed []PlaceTerms) {
 	row.Compared, row.Pruned = k.readInt(), k.readInt()
 	wanted := k.readInt()
 	best := sourcing.Plan{Filled: k.readInt(), Cost: state.Decimal(k.readInt())}
+	row.IsLaterParcel = k.notes&noteLaterParcel != 0
+	switch {
+	case d.Failed || d.Cost.Total != best.Cost: // the decision did not get its plan
+	case k.notes&noteProven != 0:
+		row.Optimality = Proven
+	case k.notes&noteNotProven != 0:
+		row.Optimality = NotProven
+	}
 	split, pricePerKM := state.Decimal(k.readInt()), state.Decimal(0)
 	if k.layout == layoutCompact {
 		split, pricePerKM = lengthen(int64(split)), state.Decimal(k.readInt())

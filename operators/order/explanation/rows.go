@@ -49,7 +49,7 @@ type DecisionRow struct {
 
 	Deliveries []event.Delivery `v:"deliveries" since:"feature.DeliveryServices" rare:"true"`
 
-	// Optimality is [Proven] or [NotProven]. It is empty if nothing was allocated, or if the release that decided did not say.
+	// Optimality is [Proven] or [NotProven]. It is empty if the order did not get its plan, or an earlier release decided.
 	Optimality string `v:"optimality" since:"feature.OptimalSplits" rare:"true"`
 	// IsLaterParcel says that the order had another parcel, so that even a plan's first new parcel costs the split.
 	IsLaterParcel bool `v:"later_parcel" since:"feature.WholeOrders" rare:"true"`

@@ -18,6 +18,12 @@ type OpenParcel struct {
 	Location string
 	Attempt  int64  // that has reserved its first units
 	Capacity string // the key of the capacity that it takes, or ""
+	Service  string // its delivery service, or ""
+}
+
+// admits reports whether units can join the parcel, given how their place would send them. Both may be nil.
+func (o *OpenParcel) admits(s *Schedule) bool {
+	return o != nil && (o.Service == "" || s == nil || s.Service == nil || s.Service.Service == o.Service)
 }
 
 // FindOpen returns the open parcel of a location, or nil. The receiver may be nil.
@@ -46,10 +52,9 @@ func (r *Request) priceLaterSplit() state.Decimal {
 // Rules that read a line are yet to be evaluated, and still add their costs.
 func (m *Market) applyEarlier() {
 	for k := range m.Places {
-		switch p := &m.Places[k]; {
-		case m.Earlier.FindOpen(p.Location) != nil:
+		if p := &m.Places[k]; p.Capacity == "" && m.Earlier.FindOpen(p.Location).admits(p.Schedule) {
 			p.Shipping, p.Distance, p.Risk, p.RuleCost, p.Added, p.Joins = 0, 0, 0, 0, nil, true
-		default:
+		} else {
 			p.Split = m.priceLaterSplit()
 		}
 	}

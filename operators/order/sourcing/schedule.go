@@ -81,7 +81,7 @@ func (a *assessor) schedulePlace(p *Place, loc *event.Location, supplied state.T
 		if why == WhyLate && (packed || a.isNamed(p.Location)) {
 			why = ""
 		}
-		if why != "" && try == 0 {
+		if why != "" && (try == 0 || open != nil && p.Capacity == "") { // no earlier day has lacked capacity
 			p.Schedule = s
 			return why
 		}
@@ -93,10 +93,11 @@ func (a *assessor) schedulePlace(p *Place, loc *event.Location, supplied state.T
 			return ""
 		}
 		key := hold.CapacityKey(p.Location, state.Time(s.day)*state.Day)
-		if open != nil && key >= open.Capacity { // units that join a parcel need no capacity, but can't leave before its day
-			return ""
-		}
-		if open == nil && a.tryParcelDay(p, key, a.Policy.CapacityPrice) {
+		if p.Capacity == "" && open.admits(s) {
+			if key >= open.Capacity { // units that join a parcel need no capacity, but can't leave before its day
+				return ""
+			}
+		} else if a.tryParcelDay(p, key, a.Policy.CapacityPrice) {
 			return ""
 		}
 		from = zones.TimeAt(zone, s.day+1, 0)

@@ -67,8 +67,8 @@ func (w *widener) nameCheaperSplit() {
 	isOptimistic := w.loadSolver(found.Count == maxSplitSearches)
 	result := w.m.search.solver.Improve(best.Places, w.m.splitBudget())
 	found.Filled, found.Cost = best.Filled, state.Decimal(result.Cost/event.Scale(p.decimals))-p.split
-	found.IsOptimal = result.IsOptimal && hasAll && isOptimistic
 	w.nameOutsiders(result.Locations)
+	found.IsOptimal = result.IsOptimal && hasAll && isOptimistic && !w.isCut
 	f.Rest.IsUnproven = !found.IsOptimal
 	if len(w.names) == 0 {
 		found.Cost = best.Cost // which the solver rounds differently

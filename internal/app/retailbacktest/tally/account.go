@@ -87,7 +87,7 @@ func (a *account) bookNote(n *orderNote, splitPrice state.Decimal) {
 		for _, p := range n.Parcels {
 			a.parcels = append(a.parcels, bookedParcel{parcel: p, attempt: n.Attempt, given: n.Time})
 		}
-		a.decided += priceDecision(a.parcels[first:], splitPrice)
+		a.decided += a.priceDecision(first, splitPrice)
 		a.decisions = append(a.decisions, n)
 	case stepReleased, stepExpired:
 		a.bookRelease(n)
@@ -103,13 +103,23 @@ func (a *account) bookNote(n *orderNote, splitPrice state.Decimal) {
 	}
 }
 
-// priceDecision returns what the parcels of one decision cost. Units that join a parcel cost only their handling.
-func priceDecision(parcels []bookedParcel, splitPrice state.Decimal) state.Decimal {
-	terms := priceTogether(parcels, splitPrice)
+// priceDecision returns what the parcels from a position on add to the earlier ones. Units that join a parcel cost only
+// their handling.
+func (a *account) priceDecision(first int, splitPrice state.Decimal) state.Decimal {
+	terms := priceTogether(a.parcels[first:], splitPrice)
 	cost := sourcing.SumTerms(&terms)
-	for i := range parcels {
-		if p := &parcels[i]; p.Joins {
+	isOtherParcel := func(p bookedParcel) bool { return p.Units > p.expired }
+	isVisit := !slices.ContainsFunc(a.parcels, func(p bookedParcel) bool { return !p.IsPickup })
+	isLater := first < len(a.parcels) && !isVisit && slices.ContainsFunc(a.parcels[:first], isOtherParcel)
+	if isLater {
+		cost += splitPrice
+	}
+	for _, p := range a.parcels[first:] {
+		if p.Joins {
 			cost -= p.Shipping + p.Capacity + p.Acceptance + p.Rules
+		}
+		if p.Joins && isLater {
+			cost -= splitPrice
 		}
 	}
 	return cost
@@ -120,7 +130,7 @@ func (a *account) mergeJoined() {
 	for i := len(a.parcels) - 1; i > 0; i-- {
 		later := &a.parcels[i]
 		for j := i - 1; later.Joins && j >= 0; j-- {
-			if p := &a.parcels[j]; p.Location == later.Location {
+			if p := &a.parcels[j]; p.Location == later.Location && (p.shippedAt == 0 || p.shippedAt >= later.given) {
 				p.Units, p.expired, p.shippedAt = p.Units+later.Units, p.expired+later.expired, max(p.shippedAt, later.shippedAt)
 				a.parcels = slices.Delete(a.parcels, i, i+1)
 				break
