@@ -57,7 +57,7 @@ func (r *redoer) redoEntries(ctx context.Context, later laterLogs, count int) er
 	if err != nil {
 		return err
 	}
-	r.report.UnreadPartitions, r.report.UnswitchedPartitions = len(r.unread), len(r.keptOpen)
+	r.report.UnreadPartitions, r.report.UnswitchedPartitions = r.countUnread()
 	if len(r.notLeftOut) > 0 {
 		p := slices.MinFunc(slices.Collect(maps.Keys(r.notLeftOut)), func(a, b core.Partition) int { return strings.Compare(a.String(), b.String()) })
 		return fmt.Errorf("%w offset %d of topic %s, partition %d: earlier records are missing from the archive, "+

@@ -44,3 +44,31 @@ func (r *redoer) findLaggingPredecessor(open *core.Control) (old core.PartitionS
 	}
 	return old, false
 }
+
+// countUnread counts the partitions with unread records, and those of them that are still open under an earlier topic
+// id. A partition and its mirror count once.
+func (r *redoer) countUnread() (unread, unswitched int) {
+	openIDs := map[core.Partition]string{}
+	for _, g := range r.groups {
+		for _, open := range g.core.Partitions() {
+			openIDs[withoutTopicID(open.Partition)] = open.Partition.TopicID
+		}
+	}
+	needsSwitch := map[core.Partition]bool{}
+	for p := range r.unread {
+		name := withoutTopicID(p)
+		id, isOpen := openIDs[name]
+		needsSwitch[name] = needsSwitch[name] || r.keptOpen[p] || isOpen && id != p.TopicID
+	}
+	for _, isNeeded := range needsSwitch {
+		if isNeeded {
+			unswitched++
+		}
+	}
+	return len(needsSwitch), unswitched
+}
+
+func withoutTopicID(p core.Partition) core.Partition {
+	p.TopicID = ""
+	return p
+}

@@ -133,6 +133,22 @@ func TestKafkaSwitchAfterTheCut(t *testing.T) {
 	}
 }
 
+func TestKafkaSwitchInAGap(t *testing.T) {
+	s := newShop(t, core.ClockWall, core.Level)
+	to, mirror := s.now, partition
+	mirror.TopicID = "mirror"
+	s.pass(state.Second)
+	s.inGap = true
+	s.control(core.Control{Kind: core.ControlOpen, Partition: &mirror, From: 100, Resume: &core.Resume{}})
+	s.inGap = false
+	reader := int(s.parts[0].Config.ShardOfPartition(mirror)) % groups
+	s.apply(reader, core.Item{Range: &core.Range{Partition: mirror, From: 100, To: 101}})
+	s.submit("erp", "product", &event.Product{SKU: "cap", Price: state.One, Currency: "EUR"})
+	if _, report := s.restore(to, replay.Continuation{}); report.UnreadPartitions != 1 || report.UnswitchedPartitions != 1 {
+		t.Errorf("report = %+v; want one unread partition that needs a switch", report)
+	}
+}
+
 func TestRewindAfterTheCut(t *testing.T) {
 	s := newShop(t, core.ClockWall, core.Level)
 	to := s.now
