@@ -11,7 +11,9 @@
   const topics = $derived(
     [...new Set(inputs.map((input) => input.name))].map((name) => ({
       name,
-      partitions: inputs.filter((input) => input.name === name),
+      // Replaced partitions are not read any more, so they add only to the counts.
+      partitions: inputs.filter((input) => input.name === name && input.state !== "replaced"),
+      counted: inputs.filter((input) => input.name === name),
     })),
   );
   const counts = [
@@ -23,7 +25,7 @@
 
 <Card title={t("Input topics")} about={t("Lag is the number of unread records in Kafka.")}>
   <Table rows={topics} empty={t("No topic is being read. Check that the input topics exist.")}>
-    {#snippet row({ name, partitions })}
+    {#snippet row({ name, partitions, counted })}
       {const states = $derived(
         new Set(partitions.map((each) => each.state).filter((state) => state && state !== "idle")),
       )}
@@ -44,7 +46,7 @@
           : sumBy(partitions, (each) => Math.max(0, each.end - each.next))}
       />{#each counts as [field, label] (field)}<Cell
           {label}
-          value={sumBy(partitions, (each) => each[field])}
+          value={sumBy(counted, (each) => each[field])}
         />{/each}{/snippet}
   </Table>
 </Card>
