@@ -207,6 +207,8 @@ type GoodsMoved struct {
 	EPCs     []string   `v:"epcs" since:"feature.Gates"`
 
 	IsLate bool `v:"late" since:"feature.LateReturns" rare:"true"` // they came back after their return period
+
+	IsDamaged bool `v:"damaged" since:"feature.ReturnChecks" rare:"true"` // they came back unfit for sale
 }
 
 // ShortfallFound ("shortfall.found", SKU → order) says that reserved goods are

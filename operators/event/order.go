@@ -140,6 +140,11 @@ type OrderShipped struct {
 	// True if `lines` lists the totals shipped so far, not just this shipment; see
 	// docs/reference/topics/sales.md#ordershipped.
 	Cumulative bool `v:"cumulative" since:"feature.TableChanges" rare:"true"`
+
+	// The company that carries the parcel; see docs/reference/features/orders.md#tracking.
+	Carrier string `v:"carrier" privacy:"kept" rules:"key" since:"feature.Parcels" rare:"true"`
+	// The carrier's number for the parcel.
+	TrackingNumber string `v:"tracking_number" privacy:"kept" rules:"key" since:"feature.Parcels" rare:"true"`
 }
 
 // OrderRejected ("order.rejected") reports that a location cannot fulfil the units allocated to it.

@@ -32,7 +32,8 @@ type ReturnReceived struct {
 	// The original sale's local date, such as `2026-11-20`; required with `receipt`.
 	ReceiptDay string `wire:"receipt_day" privacy:"shown"`
 
-	// The return reason code, such as `too_small`; see docs/reference/features/reports.md#returns.
+	// The return reason code, such as `too_small`; see docs/reference/features/reports.md#returns. Goods with the
+	// reason `damaged` are not restocked; see docs/reference/topics/sales.md#damaged-returns.
 	Reason string `wire:"reason" privacy:"reason"`
 }
 

@@ -64,6 +64,15 @@ func (e *ConsentChanged) TrimToLevel(level uint64) state.Visitable {
 	return &trimmed
 }
 
+// TrimToLevel lets a shipment with a carrier be booked during an upgrade, as earlier releases did.
+func (e *OrderShipped) TrimToLevel(level uint64) state.Visitable {
+	trimmed := *e
+	if level < feature.Parcels {
+		trimmed.Carrier, trimmed.TrackingNumber = "", ""
+	}
+	return &trimmed
+}
+
 // TrimToLevel gives a group that is not upgraded yet a ping that it can apply.
 func (e *BeaconPing) TrimToLevel(level uint64) state.Visitable {
 	trimmed := *e

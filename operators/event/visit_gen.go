@@ -3294,8 +3294,11 @@ func (x *GoodsMoved) Visit(v state.Visitor) {
 		if e.Level() >= feature.Gates {
 			e.End(e.Fields(1).Strings(e, x.EPCs))
 		}
-		if e.Level() >= feature.LateReturns && (x.IsLate) {
+		if e.Level() >= feature.LateReturns && (x.IsLate || x.IsDamaged) {
 			e.End(e.Fields(1).Bool(x.IsLate))
+		}
+		if e.Level() >= feature.ReturnChecks && (x.IsDamaged) {
+			e.End(e.Fields(1).Bool(x.IsDamaged))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.SKU).String(&x.Kind).String(&x.Document).Int(&x.Line).String(&x.Location).String(&x.Pool).Int(&x.Quantity).Int((*int64)(&x.Time))
@@ -3305,12 +3308,18 @@ func (x *GoodsMoved) Visit(v state.Visitor) {
 		if d.Level() >= feature.LateReturns && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.IsLate)
 		}
+		if d.Level() >= feature.ReturnChecks && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsDamaged)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(52 + len(x.SKU) + len(x.Kind) + len(x.Document) + len(x.Location) + len(x.Pool))
 		if b.Level() >= feature.Gates {
 			b.Add(5).AddStrings(x.EPCs)
 		}
-		if b.Level() >= feature.LateReturns && (x.IsLate) {
+		if b.Level() >= feature.LateReturns && (x.IsLate || x.IsDamaged) {
+			b.Add(1)
+		}
+		if b.Level() >= feature.ReturnChecks && (x.IsDamaged) {
 			b.Add(1)
 		}
 	} else {
@@ -3325,8 +3334,11 @@ func (x *GoodsMoved) Visit(v state.Visitor) {
 		if v.Level() >= feature.Gates {
 			state.VisitStrings(v, "epcs", &x.EPCs)
 		}
-		if v.Level() >= feature.LateReturns && state.VisitsRare(v, x.IsLate) {
+		if v.Level() >= feature.LateReturns && state.VisitsRare(v, x.IsLate || x.IsDamaged) {
 			v.Bool("late", &x.IsLate)
+		}
+		if v.Level() >= feature.ReturnChecks && state.VisitsRare(v, x.IsDamaged) {
+			v.Bool("damaged", &x.IsDamaged)
 		}
 	}
 }
@@ -4415,11 +4427,14 @@ func (x *OrderCancelled) Visit(v state.Visitor) {
 func (x *OrderShipped) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Order).String(x.Document).String(x.Location).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
-		if e.Level() >= feature.ShipmentsAsSent && (x.Pool != "" || len(x.Substitutes) > 0 || x.Cumulative) {
+		if e.Level() >= feature.ShipmentsAsSent && (x.Pool != "" || len(x.Substitutes) > 0 || x.Cumulative || x.Carrier != "" || x.TrackingNumber != "") {
 			e.End(e.Fields(2).String(x.Pool).Structs(e, len(x.Substitutes), func(i int) state.Visitable { return &x.Substitutes[i] }))
 		}
-		if e.Level() >= feature.TableChanges && (x.Cumulative) {
+		if e.Level() >= feature.TableChanges && (x.Cumulative || x.Carrier != "" || x.TrackingNumber != "") {
 			e.End(e.Fields(1).Bool(x.Cumulative))
+		}
+		if e.Level() >= feature.Parcels && (x.Carrier != "" || x.TrackingNumber != "") {
+			e.End(e.Fields(2).String(x.Carrier).String(x.TrackingNumber))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Order).String(&x.Document).String(&x.Location)
@@ -4431,25 +4446,35 @@ func (x *OrderShipped) Visit(v state.Visitor) {
 		if d.Level() >= feature.TableChanges && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.Cumulative)
 		}
+		if d.Level() >= feature.Parcels && d.VisitsRare(false) {
+			d.Fields(2).String(&x.Carrier).String(&x.TrackingNumber)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(20+len(x.Order)+len(x.Document)+len(x.Location)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
-		if b.Level() >= feature.ShipmentsAsSent && (x.Pool != "" || len(x.Substitutes) > 0 || x.Cumulative) {
+		if b.Level() >= feature.ShipmentsAsSent && (x.Pool != "" || len(x.Substitutes) > 0 || x.Cumulative || x.Carrier != "" || x.TrackingNumber != "") {
 			b.Add(10+len(x.Pool)).AddStructs(len(x.Substitutes), func(i int) state.Visitable { return &x.Substitutes[i] })
 		}
-		if b.Level() >= feature.TableChanges && (x.Cumulative) {
+		if b.Level() >= feature.TableChanges && (x.Cumulative || x.Carrier != "" || x.TrackingNumber != "") {
 			b.Add(1)
+		}
+		if b.Level() >= feature.Parcels && (x.Carrier != "" || x.TrackingNumber != "") {
+			b.Add(10 + len(x.Carrier) + len(x.TrackingNumber))
 		}
 	} else {
 		v.String("order", &x.Order)
 		v.String("document", &x.Document)
 		v.String("location", &x.Location)
 		state.VisitStructs(v, "lines", &x.Lines)
-		if v.Level() >= feature.ShipmentsAsSent && state.VisitsRare(v, x.Pool != "" || len(x.Substitutes) > 0 || x.Cumulative) {
+		if v.Level() >= feature.ShipmentsAsSent && state.VisitsRare(v, x.Pool != "" || len(x.Substitutes) > 0 || x.Cumulative || x.Carrier != "" || x.TrackingNumber != "") {
 			v.String("pool", &x.Pool)
 			state.VisitStructs(v, "substitutes", &x.Substitutes)
 		}
-		if v.Level() >= feature.TableChanges && state.VisitsRare(v, x.Cumulative) {
+		if v.Level() >= feature.TableChanges && state.VisitsRare(v, x.Cumulative || x.Carrier != "" || x.TrackingNumber != "") {
 			v.Bool("cumulative", &x.Cumulative)
+		}
+		if v.Level() >= feature.Parcels && state.VisitsRare(v, x.Carrier != "" || x.TrackingNumber != "") {
+			v.String("carrier", &x.Carrier)
+			v.String("tracking_number", &x.TrackingNumber)
 		}
 	}
 }

@@ -160,7 +160,7 @@ func (o *Operator) moveGoods(c operators.Context, e *event.GoodsMoved) error {
 	tx.alertReturn(sh.at, e)
 	tx.accounts.Sold -= e.Quantity
 	tx.accounts.Returned += e.Quantity
-	if !tx.rules.inspect {
+	if !tx.rules.inspect && !e.IsDamaged {
 		tx.bookMovement(sh, &tx.accounts.Returned, e.Quantity, at, journal.Cause{Kind: journal.Return, Document: e.Document})
 	}
 	return tx.commit()

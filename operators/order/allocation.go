@@ -171,6 +171,10 @@ type Allocation struct {
 	parcelEntries operators.Table[HistoryEntry] `name:"parcel_entries" lifetime:"Lifetime"`         // of a long history, by document and number
 	parkedSteps   operators.Table[intake.Step]  `name:"parked_step" rows:"1" lifetime:"ParkedLifetime"`
 
+	shipments  operators.Table[orderrow.Shipment] `name:"shipments" lifetime:"Lifetime"`                   // see [shipmentList]
+	tracking   operators.Table[Tracking]          `name:"tracking" lifetime:"Lifetime" erase:"by_handler"` // by shipment
+	returnRows operators.Table[orderrow.Return]   `name:"returns" lifetime:"Lifetime"`                     // see [returnList]
+
 	legacyDecisions operators.Table[explanation.Decision] `name:"decisions" lifetime:"ExplanationLifetime"`
 
 	orderTimer   operators.Timer `name:"order" call:"forceDecision"`
@@ -194,6 +198,8 @@ type Allocation struct {
 	documentLog  intake.DocumentLog
 	decisionLog  decisionLog
 	returnBooker returnBooker
+	shipmentList shipmentList
+	returnList   returnList
 	lister       lister
 	reader       reader
 

@@ -30,6 +30,10 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 	inspector := deadline.Inspector{Misses: o.misses, Progress: o.progress, ListDeadlines: o.reader.listDeadlines}
 	o.reader = reader{tables: tables, parking: &o.parking, decisionLog: &o.decisionLog, inspector: inspector, Policies: o.Policies,
 		deadlines: deadline.Planner{Locations: o.Locations, Services: o.Services, Misses: o.misses}}
+	o.shipmentList = shipmentList{parking: &o.parking, decisionLog: &o.decisionLog, documents: o.documents,
+		shipments: o.shipments, tracking: o.tracking}
+	o.returnList = returnList{parking: &o.parking, returns: o.returnRows}
+	o.reader.shipmentList, o.reader.returnList = &o.shipmentList, &o.returnList
 	o.lister = lister{decisionLog: &o.decisionLog, inspector: inspector, tables: tables,
 		shippers: o.shippers, buyerKeys: o.buyerKeys, rejections: o.rejections}
 }
@@ -102,6 +106,9 @@ func (o *Order) bindParts(a *Allocation) {
 		releaser: &o.releaser, consignments: &o.consignments, MoveGoods: a.MoveGoods, documents: a.documents}
 	o.returns = orderReturns{call: c, totals: &o.totals, notifier: &o.notifier, reporter: &o.reporter,
 		matcher: &o.matcher, returnBooker: &a.returnBooker}
+	o.shipmentLog = shipmentLog{call: c, shipmentList: &a.shipmentList}
+	o.shipping.shipmentLog, o.voider.shipmentLog = &o.shipmentLog, &o.shipmentLog
+	o.returns.parking, o.returns.returnList = &a.parking, &a.returnList
 	o.reallocator = reallocator{call: c, totals: &o.totals, changes: &o.changes, releaser: &o.releaser,
 		saga: &o.saga, matcher: &o.matcher, AskBackorder: a.AskBackorder, PlaceServed: a.PlaceServed,
 		reporter: &o.reporter, rejections: a.rejections, expiryTimer: a.expiryTimer}
@@ -115,5 +122,5 @@ func (o *Order) bindParts(a *Allocation) {
 		notifier: &o.notifier, reporter: &o.reporter, matcher: &o.matcher, placer: &o.placer, returns: &o.returns,
 		parking: &a.parking, documentLog: &a.documentLog, returnBooker: &a.returnBooker, TotalsAdded: a.TotalsAdded,
 		Counted: a.Counted, ImportHold: a.ImportHold, PastDemand: a.PastDemand, marks: &a.Marks,
-		shortages: a.shortages, expiryTimer: a.expiryTimer}
+		shortages: a.shortages, expiryTimer: a.expiryTimer, shipmentLog: &o.shipmentLog}
 }

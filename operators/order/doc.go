@@ -41,6 +41,8 @@
 // sentlines.go completes an order that arrives as one row for each line.
 // quote.go runs steps 1 to 6 without storing or sending anything.
 // imported.go takes in what another system has sold and served, and pastsales.go counts it in the reports.
+// shipmentlist.go, shipmentlog.go, tracking.go and returnlist.go keep the shipments and returns that a lookup lists.
+// earlyreturn.go lets a return wait for its shipment.
 // match.go finds the lines that a later event means. coupons.go gives the coupons of a void order back.
 //
 // # States

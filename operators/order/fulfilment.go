@@ -1,6 +1,7 @@
 package order
 
 import (
+	"errors"
 	"strconv"
 
 	"anabranch.dev/operators"
@@ -16,7 +17,8 @@ func (o *Allocation) cancelOrder(c operators.Context, e *event.OrderCancelled) e
 
 // shipOrder leads to [shipping.applyShipment], once the order is decided.
 func (o *Allocation) shipOrder(c operators.Context, e *event.OrderShipped) error {
-	return o.applyOrPark(c, &intake.Parked{Kind: intake.KindShipped, Document: e.Document, Location: e.Location, Pool: e.Pool, Lines: e.Lines, Substitutes: e.Substitutes, Cumulative: e.Cumulative})
+	return o.applyOrPark(c, &intake.Parked{Kind: intake.KindShipped, Document: e.Document, Location: e.Location, Pool: e.Pool, Lines: e.Lines, Substitutes: e.Substitutes, Cumulative: e.Cumulative,
+		Carrier: e.Carrier, TrackingNumber: e.TrackingNumber})
 }
 
 func (o *Allocation) rejectAllocation(c operators.Context, e *event.OrderRejected) error {
@@ -47,14 +49,19 @@ func (o *Allocation) applyOrPark(c operators.Context, p *intake.Parked) error {
 		if err := checkDocument(p); err != nil {
 			return err
 		}
-		if err := o.documentLog.AdmitDocument(c, p); err != nil {
+		err := o.documentLog.AdmitDocument(c, p)
+		if err == nil {
+			p.IsFurtherRow = o.documentLog.RecordRow(c, p.Kind, p.Document, p.Lines)
+		} else if errors.Is(err, operators.ErrDuplicate) && p.HasTracking() {
+			err = o.documentLog.AdmitTracking(c, p)
+		}
+		if err != nil {
 			return err
 		}
-		p.IsFurtherRow = o.documentLog.RecordRow(c, p.Kind, p.Document, p.Lines)
 	}
 	if p.Cumulative { // a later version that has overtaken it may be the only one to add its goods
 		newest, _ := o.versions.Get(c, orderrow.VersionKey)
-		p.Behind = newest.Time
+		p.Behind = max(p.Behind, newest.Time)
 	}
 	order, _ := o.openOrder(c)
 	if h := &order.head; !h.IsDecided() || isRefusedAtOnce(h.Kind(), h.Phase, p.Kind) {
@@ -75,6 +82,9 @@ func hasDocument(kind string) bool {
 func checkDocument(p *intake.Parked) error {
 	if len(p.Document) > event.MaxText {
 		return operators.Rejectf(event.CodeName, "the document number is too long (%d bytes)", len(p.Document))
+	}
+	if size := max(len(p.Carrier), len(p.TrackingNumber)); size > event.MaxText {
+		return operators.Rejectf(event.CodeName, "the carrier or the tracking number is too long (%d bytes)", size)
 	}
 	if len(p.Substitutes) > maxSubstitutes {
 		return operators.Rejectf(CodeSubstituteInvalid, "%d substitutes, at most %d in one event", len(p.Substitutes), maxSubstitutes)

@@ -38,7 +38,8 @@ func (o *Allocation) importEvent(c operators.Context, e *event.OrderImported) er
 }
 
 func newPastShipment(c operators.Context, s *event.OrderShipped) *intake.Parked {
-	return &intake.Parked{Kind: intake.KindShipped, Time: c.EventTime(), Document: s.Document, Location: s.Location, Pool: s.Pool, Lines: s.Lines, Substitutes: s.Substitutes}
+	return &intake.Parked{Kind: intake.KindShipped, Time: c.EventTime(), Document: s.Document, Location: s.Location, Pool: s.Pool, Lines: s.Lines, Substitutes: s.Substitutes,
+		Carrier: s.Carrier, TrackingNumber: s.TrackingNumber}
 }
 
 func (o *Order) importRow(e *event.OrderImported, known bool) error {
@@ -78,6 +79,7 @@ type importer struct {
 	parking      *intake.Parking
 	documentLog  *intake.DocumentLog
 	returnBooker *returnBooker
+	shipmentLog  *shipmentLog
 
 	TotalsAdded operators.Out[event.TotalsAdded]
 	Counted     operators.Out[event.OrdersCounted]
@@ -211,6 +213,9 @@ func (im *importer) applyPastDocument(p *intake.Parked) error {
 		return err
 	}
 	sum.emit()
+	if p.Kind == intake.KindShipped {
+		im.shipmentLog.addPastShipment(p, changed)
+	}
 	switch {
 	case p.Kind == intake.KindCancelled:
 		money.NoteCancellation(im.level, &im.rows, changed, changed)
@@ -301,6 +306,7 @@ func (im *importer) returnPastLines(p *intake.Parked, given []event.Line) error 
 		}
 		im.reportPastDemand(&lines[i], p.Location, -g.Quantity, 0)
 	}
+	im.returns.returnList.addReturn(im.c, p, lines, given)
 	return im.returns.bookRefund(p, lines, given, false)
 }
 

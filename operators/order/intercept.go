@@ -25,6 +25,9 @@ func (o *Order) ListDeadlines() []orderrow.Deadline {
 }
 
 func (o *Order) applyEvent(p *intake.Parked) error {
+	if p.Kind == intake.KindShipped && p.HasTracking() {
+		o.shipmentLog.recogniseParcel(p)
+	}
 	if o.interceptor != nil {
 		return o.interceptor(o.c, o, p)
 	}

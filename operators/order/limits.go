@@ -73,7 +73,7 @@ func (o *Allocation) FindRaisedLimit(level uint8, code string, t *state.Table) i
 	case code == operators.CodeRowTooLarge:
 		// These rows list the places of a line or the lines of a place, or a fixed number of entries with names of any length.
 		wide := []*state.Table{o.lineRows.Spec, o.demandRows.Spec, o.resourceRows.Spec, o.plans.Spec, o.searches.Spec, o.parked.Spec,
-			o.decisions.Spec, o.explanations.Spec, o.deliveries.Spec, o.history.Spec, o.shippers.Spec}
+			o.decisions.Spec, o.explanations.Spec, o.deliveries.Spec, o.history.Spec, o.shippers.Spec, o.shipments.Spec}
 		if slices.Contains(wide, t) {
 			return raised.rowBytes
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/deadline"
@@ -22,6 +23,9 @@ type reader struct {
 	decisionLog *decisionLog
 	inspector   deadline.Inspector
 	deadlines   deadline.Planner // to be copied, since a planner remembers
+
+	shipmentList *shipmentList
+	returnList   *returnList
 
 	Policies operators.Broadcast[event.Policy]
 }
@@ -75,6 +79,9 @@ func (o *reader) answerOrder(r operators.Reader, q *Question) (*orderrow.State, 
 	}
 	a.History, a.Parked, a.Imported = order.ListHistory(), o.parking.CountParked(r), order.Head.ReadExtras().Imported
 	a.Deadlines, a.Hold = o.planDeadlines(r, order), head.ReadExtras().Hold
+	if operators.LevelOf(r) >= feature.Parcels {
+		a.Shipments, a.Returns = o.shipmentList.listShipments(r, order), o.returnList.listReturns(r)
+	}
 	a.Risks = o.inspector.FindRisks(r, head, order.CopyLines()).Risks
 	return a, nil
 }

@@ -35,6 +35,9 @@ type BuyerKey struct {
 }
 
 func (o *Allocation) forgetBuyer(c operators.Context, e *event.BuyerForgotten) error {
+	if e.Erased {
+		o.shipmentList.eraseTrackingNumbers(c)
+	}
 	if e.Successor == "" {
 		o.buyerKeys.Delete(c, "")
 	} else if o.buyerKeys.Stored(c, "") != nil {

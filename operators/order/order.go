@@ -28,6 +28,7 @@ type Order struct {
 
 	consignments consignmentBook
 	coupons      *couponBook
+	shipmentLog  shipmentLog
 
 	// The attempt.
 	requester requester
@@ -109,6 +110,7 @@ func (o *Order) dispatchEvent(p *intake.Parked) error {
 		}
 		err = o.canceller.applyCancel(p)
 	case intake.KindShipped:
+		o.shipmentLog.storeImplied(p)
 		if p.Collected {
 			err = o.shipping.applyCollection(p)
 		} else if x := o.head.ReadExtras(); x.Pickup.MayBeShipped() && p.Location != x.Store {
@@ -118,6 +120,12 @@ func (o *Order) dispatchEvent(p *intake.Parked) error {
 		} else {
 			err = o.shipping.applyShipment(p)
 		}
+		if err == nil {
+			o.shipmentLog.trackCumulative(p)
+			o.parking.ResumeReturns(o.c)
+		}
+	case intake.KindTracked:
+		err = o.shipmentLog.applyTracking(p)
 	case intake.KindVoided:
 		err = o.voider.applyVoid(p)
 	case intake.KindPicking, intake.KindPicked:

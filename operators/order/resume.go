@@ -117,10 +117,14 @@ func refuseExpired(c operators.Context, event string) error {
 }
 
 // expireOrphan ends the wait for an unknown order. A return is booked without order once the watermark
-// has passed it; other events are rejected, unless they say if_open.
+// has passed it; other events are rejected, unless they say if_open. It also ends a return's wait for its shipment.
 func (o *Allocation) expireOrphan(c operators.Context, event string) error {
 	p, rows := o.parking.LoadParked(c, event)
 	if p == nil {
+		return nil
+	}
+	if p.IsSetAside { // its last try fails as any parked event does, so it can be redriven or corrected
+		o.parking.ResumeReturn(c, event)
 		return nil
 	}
 	if _, known := o.heads.Get(c, orderrow.HeadKey); known { // the event will be applied soon

@@ -157,7 +157,8 @@ func (rb *returnBooker) bookReturn(c operators.Context, p *intake.Parked, origin
 		return operators.ErrDuplicate
 	}
 	rb.documentLog.RecordDocument(c, row, p)
-	m := event.GoodsMoved{Kind: "return", Document: p.Document, Location: p.Location, Pool: p.Pool, Time: p.Time}
+	m := event.GoodsMoved{Kind: "return", Document: p.Document, Location: p.Location, Pool: p.Pool, Time: p.Time,
+		IsDamaged: isDamaged(c, p)}
 	if c.Key() != p.Document {
 		m.Document = c.Key() + "/" + p.Document
 	}
@@ -181,7 +182,13 @@ func (rb *returnBooker) moveBack(c operators.Context, p *intake.Parked, l *event
 	rb.MoveGoods.Emit(c, l.SKU, &event.GoodsMoved{
 		SKU: l.SKU, Kind: "return", Document: c.Key() + "/" + p.Document, Line: l.Line, IsLate: isLate,
 		Location: p.Location, Pool: p.Pool, Quantity: l.Quantity, Time: p.Time, EPCs: epcs.takeEPCs(l),
+		IsDamaged: isDamaged(c, p),
 	})
+}
+
+// isDamaged reports whether a return's goods must be inspected before they are sold again, whatever the policy says.
+func isDamaged(c operators.Context, p *intake.Parked) bool {
+	return c.Level() >= feature.ReturnChecks && intake.MeansDamaged(p.Reason)
 }
 
 // orderReturns holds a return against the lines of its order.
@@ -192,10 +199,15 @@ type orderReturns struct {
 	reporter     *reporter
 	matcher      *matcher
 	returnBooker *returnBooker
+	returnList   *returnList
+	parking      *intake.Parking
 }
 
 // applyReturn takes goods of an order back: at most what was shipped and has not come back.
 func (rt *orderReturns) applyReturn(p *intake.Parked) error {
+	if rt.level >= feature.ReturnChecks && rt.precedesShipment(p) {
+		return rt.awaitShipment(p)
+	}
 	lines, given, err := rt.matcher.matchLines(p)
 	if err != nil {
 		return err
@@ -214,6 +226,7 @@ func (rt *orderReturns) applyReturn(p *intake.Parked) error {
 			rt.returnBooker.moveBack(rt.c, p, &given[i], rt.isLate(l, p.Time), epcs)
 		}
 	}
+	rt.returnList.addReturn(rt.c, p, lines, given)
 	return rt.bookRefund(p, lines, given, true)
 }
 

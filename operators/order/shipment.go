@@ -29,6 +29,7 @@ type shipping struct {
 	watcher     *watcher
 	matcher     *matcher
 	documentLog *intake.DocumentLog
+	shipmentLog *shipmentLog
 
 	consignments   *consignmentBook
 	SettleCapacity operators.Out[event.HoldSettled]
@@ -99,11 +100,14 @@ func (sh *shipping) applyShipment(p *intake.Parked) (err error) {
 		sh.reporter.counter.CountPromise(sh.c, shared.policy.Allocation, p.Document, p.Time, goods)
 	}
 	s.sum.emit()
-	if x := sh.head.ReadExtras(); s.unreserved != nil || x.Changes > 0 || x.ListsShipments {
+	x := sh.head.ReadExtras()
+	entersHistory := s.unreserved != nil || x.Changes > 0 || x.ListsShipments
+	if entersHistory {
 		if err := sh.recordShipment(&s); err != nil {
 			return err
 		}
 	}
+	sh.shipmentLog.addShipment(p, &s.sent, entersHistory)
 	return sh.notifier.notifyCustomer(p, event.FactShipped, changed)
 }
 

@@ -49,6 +49,7 @@ func (sh *shipping) sendToStore(p *intake.Parked) error {
 		revived.addLine(l.Quantity, l.UnitPrice, l.Decimals)
 	}
 	revived.emit()
+	sh.shipmentLog.addParcelToStore(p, store, k.lines)
 	sh.changes.publishChange(event.OrderChanged{Change: event.ChangeSentToStore, At: p.Time, Document: p.Document, Location: store,
 		Lines: k.lines, Transfer: event.NameConsignment(sh.c.Key(), k.atStore.Attempt)})
 	return sh.notifier.notifyCustomer(&intake.Parked{Time: sh.head.Placed, Document: p.Document + " adds"}, factPlaced, k.unlost)

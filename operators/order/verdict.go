@@ -48,7 +48,8 @@ func isRefusedAtOnce(kind orderrow.Kind, phase orderrow.Phase, eventKind string)
 
 // isFulfilment reports whether an event is about goods that were sold.
 func isFulfilment(kind string) bool {
-	return hasDocument(kind) || kind == intake.KindVoided || kind == intake.KindPicking || kind == intake.KindPicked
+	return hasDocument(kind) || kind == intake.KindVoided || kind == intake.KindPicking || kind == intake.KindPicked ||
+		kind == intake.KindTracked
 }
 
 // Apply applies, parks or refuses an event whose turn has come, without asking an [Interceptor].

@@ -193,6 +193,9 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.furtherIDs = operators.Keeps[FurtherID](d, "further_ids", operators.Lifetime(ExplanationLifetime))
 	o.parcelEntries = operators.Keeps[HistoryEntry](d, "parcel_entries", operators.Lifetime(Lifetime))
 	o.parkedSteps = operators.Keeps[intake.Step](d, "parked_step", operators.MaxRows(1), operators.Lifetime(ParkedLifetime))
+	o.shipments = operators.Keeps[orderrow.Shipment](d, "shipments", operators.Lifetime(Lifetime))
+	o.tracking = operators.Keeps[Tracking](d, "tracking", operators.Lifetime(Lifetime), operators.Erase("by_handler"))
+	o.returnRows = operators.Keeps[orderrow.Return](d, "returns", operators.Lifetime(Lifetime))
 	o.legacyDecisions = operators.Keeps[explanation.Decision](d, "decisions", operators.Lifetime(ExplanationLifetime))
 	o.orderTimer = operators.OnTimer(d, "order", operators.LogClock, o.forceDecision)
 	o.steps = operators.OnSteps(d, "step", operators.Steps{}, o.continueAttempt)
@@ -775,5 +778,20 @@ func (x *SentLine) Visit(v state.Visitor) {
 	} else {
 		state.VisitStruct(v, "line", &x.Line)
 		v.Time("time", &x.Time)
+	}
+}
+
+func (x *Tracking) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Carrier).String(x.Number).Int(int64(x.Time)).Bool(x.IsErased))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Carrier).String(&x.Number).Int((*int64)(&x.Time)).Bool(&x.IsErased)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20 + len(x.Carrier) + len(x.Number))
+	} else {
+		v.String("carrier", &x.Carrier)
+		v.String("number", &x.Number)
+		v.Time("time", &x.Time)
+		v.Bool("erased", &x.IsErased)
 	}
 }

@@ -53,6 +53,7 @@ type voider struct {
 	matcher     *matcher
 	documentLog *intake.DocumentLog
 	decisionLog *decisionLog
+	shipmentLog *shipmentLog
 
 	consignments *consignmentBook
 	MoveGoods    operators.Out[event.GoodsMoved]
@@ -64,7 +65,9 @@ func (vd *voider) applyVoid(p *intake.Parked) (err error) {
 	if err := vd.checkVoid(p); err != nil {
 		return err
 	}
+	vd.shipmentLog.storeImplied(p)
 	if vd.head.ReadExtras().Consigned > 0 && vd.isConsignment(p.Document) {
+		vd.shipmentLog.voidParcelsToStore(p, vd.consignments)
 		return vd.voidConsignment(p)
 	}
 	shipped, substituted := vd.findShipment(p.Document)
@@ -115,6 +118,7 @@ func (vd *voider) applyVoid(p *intake.Parked) (err error) {
 			vd.rows.SetLine(&l)
 		}
 	}
+	vd.shipmentLog.voidShipments(p, shipped)
 	vd.reporter.noteShippers(shipped, -1)
 	if shared := vd.shared.load(); shared.countsSales {
 		vd.reporter.counter.CountShipment(vd.c, p.Time, shipped, fees, -1)

@@ -16,8 +16,8 @@ var brandFields = map[string]string{
 	"checked":   "brand brands",
 	"dropped":   "staff case gtin epcs timezone",
 	"shared":    "location locations location_group districts from to receipt_location type value payment_token session", // places and identity links
-	"plain": "action author category channel currency day kind medium name owner platform pool purpose query reason receipt_day region rule " +
-		"service source style supplier_order to_pool transfer url",
+	"plain": "action author carrier category channel currency day kind medium name owner platform pool purpose query reason receipt_day region rule " +
+		"service source style supplier_order to_pool tracking_number transfer url",
 }
 
 // A new field may name something of another brand, so it must be thought about before a brand can send it.

@@ -39,6 +39,8 @@ func (r reading) narrowOrder(s orderrow.State) (state.Visitable, error) {
 	}
 	s.Decisions = route.MapBodies(s.Decisions, r.narrowExplanation)
 	s.Deadlines = selectItems(s.Deadlines, func(d *orderrow.Deadline) bool { return r.HasLocation(d.Location) })
+	s.Shipments = selectItems(s.Shipments, r.narrowShipment)
+	s.Returns = selectItems(s.Returns, func(back *orderrow.Return) bool { return r.HasLocation(back.Location) })
 	s.History = selectItems(s.History, func(change *event.OrderChanged) bool {
 		isOfWholeOrder := change.Location == "" && len(change.Lines) == 0
 		change.Lines = selectItems(change.Lines, func(l *event.ChangedLine) bool {
@@ -49,6 +51,20 @@ func (r reading) narrowOrder(s orderrow.State) (state.Visitable, error) {
 		return isOfWholeOrder || len(change.Lines) > 0 || r.HasLocation(change.Location)
 	})
 	return &s, nil
+}
+
+// narrowShipment keeps the goods that have left the caller's locations, and reports whether there are any.
+func (v view) narrowShipment(s *orderrow.Shipment) bool {
+	if v.HasLocation(s.Location) {
+		return true
+	}
+	s.Lines = selectItems(s.Lines, func(l *orderrow.ShippedLine) bool {
+		l.Parts = v.narrowParts(l.Parts)
+		l.Quantity = sumParts(l.Parts)
+		return len(l.Parts) > 0
+	})
+	s.Carrier, s.TrackingNumber = "", "" // they may be those of another location's parcel
+	return len(s.Lines) > 0
 }
 
 // narrowLines shows fees and discounts only with all the goods, since a discount may name any of these.

@@ -48,7 +48,8 @@ var remnants = []remnant{
 	{text: "waiting list for reminders", kind: customerID, content: []string{"inventory/watchers"}},
 	{text: "sourced for the first time", kind: pseudonym, content: []string{"allocation/buyers"}, lifetime: state.Minute},
 	{text: "employee's own", kind: pseudonym, content: []string{"reference/indexed", "reference/broadcast:staff", "reference/broadcast:owners"}},
-	{text: "person's orders"}, // this and the next five name nobody
+	{text: "person's orders"}, // this and the next six name nobody
+	{text: "[Tracking numbers]"},
 	{text: "[brands]"},
 	{text: "[imported]"},
 	{text: "[stock history]"},

@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail/check"
 )
@@ -53,22 +54,35 @@ func (w *Orders) Check(f *sim.Final) []error {
 		f.Counts[name] += n
 	}
 	f.Counts[OrdersPlaced] += int64(len(w.orders))
-	book, letters, err := readRows(f)
+	book, letters, waiting, err := readRows(f)
 	if err != nil {
 		return []error{err}
 	}
 	refused, errs := w.explainDeadLetters(letters)
+	for _, at := range waiting { // it will be refused, since no more is shipped
+		if r := w.reports[at]; r != nil && r.explains("return_exceeds") {
+			refused[r] = true
+		} else {
+			errs = append(errs, fmt.Errorf("the return at %s waits for no reason that the shop knows", at))
+		}
+	}
 	return slices.Concat(errs, w.compareShelves(f, book, refused), checkGrants(f), w.checkState(f, true), w.checkOutput(f), w.checkRecords(f))
 }
 
-// readRows returns each shelf's book, which is what is on hand less the deficit, and the dead letters with their payloads.
-func readRows(f *sim.Final) (book map[shelfKey]int64, letters []*operators.DeadLetter, err error) {
+// readRows returns each shelf's book, which is what is on hand less the deficit, the dead letters with their payloads,
+// and the times of the returns that wait for a shipment.
+func readRows(f *sim.Final) (book map[shelfKey]int64, letters []*operators.DeadLetter,
+	waiting []state.Time, err error) {
 	book = map[shelfKey]int64{}
 	for s := state.Shard(0); int(s) < f.Config.Shards && err == nil; s++ {
 		err = f.Groups[f.GroupOf(s)].View.Rows(s, func(id state.CellID, _ *state.Table, _ string, v state.Visitable) bool {
 			switch row := v.(type) {
 			case *operators.DeadLetter:
 				letters = append(letters, row)
+			case *intake.Parked:
+				if row.IsSetAside {
+					waiting = append(waiting, row.Time)
+				}
 			case *inventory.Shelf:
 				book[shelfKey{id.Key, row.Location}] += row.OnHand - row.Found
 			case *inventory.Shelves:
@@ -79,7 +93,7 @@ func readRows(f *sim.Final) (book map[shelfKey]int64, letters []*operators.DeadL
 			return true
 		})
 	}
-	return book, letters, err
+	return book, letters, waiting, err
 }
 
 // explainDeadLetters returns the reports that were refused, and fails for every refusal that the shop has not

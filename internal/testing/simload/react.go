@@ -32,6 +32,9 @@ func (l *Load) Delivered(rec *operators.Record, r *rand.Rand, now state.Time, em
 		l.sendEvent(emit, retail.TopicSales, "order.shipped", at, &event.OrderShipped{Order: d.Order, Document: doc, Location: one.location,
 			Lines: []event.Line{line}}, randomDelay(r))
 		line.Quantity = 1
+		if l.n%8 == 0 { // a mistake: more than was ordered, so it waits for no shipment
+			line.Quantity = 1000
+		}
 		l.sendEvent(emit, retail.TopicSales, "return.received", at, &event.ReturnReceived{Order: d.Order, Document: doc + "-back",
 			Channel: "own_online", Location: locationName(r.IntN(places)), Currency: "EUR", Lines: []event.Line{line}},
 			100*state.Millisecond+randomDelay(r))

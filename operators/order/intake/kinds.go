@@ -22,4 +22,5 @@ const (
 	KindEdited      = "edited"
 	KindPlacedAgain = "placed again" // unchanged and without reopen, behind a parked cancellation
 	KindHandover    = "handover"     // of a reservation's units; Document is the order
+	KindTracked     = "tracked"      // a further report of a shipment, of which only the tracking counts
 )

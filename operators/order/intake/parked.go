@@ -45,6 +45,13 @@ type Parked struct {
 	Intervention *event.OrderIntervened `v:"intervention" since:"feature.Interventions" rare:"true"` // without its lines
 
 	IsFurtherRow bool `v:"further_row" since:"feature.LineRows" rare:"true"` // see [DocumentLog.RecordRow]
+
+	Carrier        string `v:"carrier" since:"feature.Parcels" rare:"true"`
+	TrackingNumber string `v:"tracking_number" since:"feature.Parcels" rare:"true"`
+
+	// These two are of a return that has overtaken its shipment; see waiting.go.
+	IsSetAside bool       `v:"set_aside" since:"feature.ReturnChecks" rare:"true"`
+	WaitsUntil state.Time `v:"waits_until" since:"feature.ReturnChecks" rare:"true"` // log time
 }
 
 // Parking keeps the events that wait for their order or for its decision. The order applies them.
@@ -54,7 +61,7 @@ type Parking struct {
 	Rows        operators.Table[Parked]
 	Steps       operators.Table[Step]
 	Timer       operators.Timer // has the order apply them
-	OrphanTimer operators.Timer // id: an event whose order has not come
+	OrphanTimer operators.Timer // id: an event whose order or shipment has not come
 }
 
 // ParkEvent stores an event until its order is decided. Parked events apply by event time, then
@@ -100,6 +107,9 @@ func (pk *Parking) ParkEvent(c operators.Context, p *Parked, known bool) error {
 			wait = OrphanReturnTimeout
 		}
 		pk.OrphanTimer.Set(c, row, c.LogTime()+wait)
+	}
+	if p.IsSetAside {
+		pk.OrphanTimer.Set(c, row, p.WaitsUntil)
 	}
 	return nil
 }
@@ -195,10 +205,12 @@ func (pk *Parking) CountParked(r operators.Reader) (events int64) {
 	return events
 }
 
-// ScanWaiting visits the first row of each event that waits to be applied, in their order. The others were refused.
+// ScanWaiting visits the first row of each event that waits to be applied, in their order. The others were refused,
+// or are returns that were set aside.
 func (pk *Parking) ScanWaiting(r operators.Reader, fn func(event string, first *Parked)) {
 	pk.scanEvents(r, func(row string, p *Parked) bool {
-		if event, first := strings.CutSuffix(row, firstChunk); first && !pk.hasFailed(r, p) && r.LogTime() < p.Since+OrphanTimeout {
+		event, first := strings.CutSuffix(row, firstChunk)
+		if first && !p.IsSetAside && !pk.hasFailed(r, p) && r.LogTime() < p.Since+OrphanTimeout {
 			fn(event, p)
 		}
 		return true
@@ -255,10 +267,10 @@ func (pk *Parking) DropCorrected(c operators.Context, p *Parked) bool {
 }
 
 // LoadParked reassembles a parked event and lists its rows.
-func (pk *Parking) LoadParked(c operators.Context, prefix string) (*Parked, []string) {
+func (pk *Parking) LoadParked(r operators.Reader, prefix string) (*Parked, []string) {
 	var whole *Parked
 	var rows []string
-	pk.Rows.Scan(c, prefix+"/", func(row string, p *Parked) bool {
+	pk.Rows.Scan(r, prefix+"/", func(row string, p *Parked) bool {
 		rows = append(rows, row)
 		if whole == nil {
 			first := *p

@@ -16,3 +16,9 @@ var wordJoiner = strings.NewReplacer("_", "", "-", "", " ", "")
 func MeansNotFound(reason string) bool {
 	return missingGoods.MatchString(wordJoiner.Replace(strings.ToLower(reason)))
 }
+
+// MeansDamaged reports whether the reason of a return is one of those of [MeansNotFound] which say that the goods are
+// there, but not fit to be sold.
+func MeansDamaged(reason string) bool {
+	return strings.HasSuffix(wordJoiner.Replace(strings.ToLower(reason)), "damaged") && MeansNotFound(reason)
+}

@@ -43,17 +43,23 @@ func (x *Parked) Visit(v state.Visitor) {
 		if e.Level() >= feature.Gates {
 			e.End(e.Fields(1).Structs(e, len(x.Tags), func(i int) state.Visitable { return &x.Tags[i] }))
 		}
-		if e.Level() >= feature.ShipmentsAsSent && (len(x.Substitutes) > 0 || x.Collected || x.IfOpen || x.IsEarly || x.Cumulative || x.Intervention != nil || x.IsFurtherRow) {
+		if e.Level() >= feature.ShipmentsAsSent && (len(x.Substitutes) > 0 || x.Collected || x.IfOpen || x.IsEarly || x.Cumulative || x.Intervention != nil || x.IsFurtherRow || x.Carrier != "" || x.TrackingNumber != "" || x.IsSetAside || x.WaitsUntil != 0) {
 			e.End(e.Fields(2).Structs(e, len(x.Substitutes), func(i int) state.Visitable { return &x.Substitutes[i] }).Bool(x.Collected))
 		}
-		if e.Level() >= feature.TableChanges && (x.IfOpen || x.IsEarly || x.Cumulative || x.Intervention != nil || x.IsFurtherRow) {
+		if e.Level() >= feature.TableChanges && (x.IfOpen || x.IsEarly || x.Cumulative || x.Intervention != nil || x.IsFurtherRow || x.Carrier != "" || x.TrackingNumber != "" || x.IsSetAside || x.WaitsUntil != 0) {
 			e.End(e.Fields(3).Bool(x.IfOpen).Bool(x.IsEarly).Bool(x.Cumulative))
 		}
-		if e.Level() >= feature.Interventions && (x.Intervention != nil || x.IsFurtherRow) {
+		if e.Level() >= feature.Interventions && (x.Intervention != nil || x.IsFurtherRow || x.Carrier != "" || x.TrackingNumber != "" || x.IsSetAside || x.WaitsUntil != 0) {
 			e.End(e.Fields(1).Optional(e, x.Intervention != nil, x.Intervention))
 		}
-		if e.Level() >= feature.LineRows && (x.IsFurtherRow) {
+		if e.Level() >= feature.LineRows && (x.IsFurtherRow || x.Carrier != "" || x.TrackingNumber != "" || x.IsSetAside || x.WaitsUntil != 0) {
 			e.End(e.Fields(1).Bool(x.IsFurtherRow))
+		}
+		if e.Level() >= feature.Parcels && (x.Carrier != "" || x.TrackingNumber != "" || x.IsSetAside || x.WaitsUntil != 0) {
+			e.End(e.Fields(2).String(x.Carrier).String(x.TrackingNumber))
+		}
+		if e.Level() >= feature.ReturnChecks && (x.IsSetAside || x.WaitsUntil != 0) {
+			e.End(e.Fields(2).Bool(x.IsSetAside).Int(int64(x.WaitsUntil)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(12).String(&x.Kind).Bool(&x.Told).Int((*int64)(&x.Time)).Int((*int64)(&x.Since)).String(&x.Document).String(&x.Location).String(&x.Pool).
@@ -79,6 +85,12 @@ func (x *Parked) Visit(v state.Visitor) {
 		if d.Level() >= feature.LineRows && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.IsFurtherRow)
 		}
+		if d.Level() >= feature.Parcels && d.VisitsRare(false) {
+			d.Fields(2).String(&x.Carrier).String(&x.TrackingNumber)
+		}
+		if d.Level() >= feature.ReturnChecks && d.VisitsRare(false) {
+			d.Fields(2).Bool(&x.IsSetAside).Int((*int64)(&x.WaitsUntil))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(78+len(x.Kind)+len(x.Document)+len(x.Location)+len(x.Pool)+len(x.Channel)+len(x.Reason)+len(x.Currency)+len(x.SKU)).
 			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
@@ -88,17 +100,23 @@ func (x *Parked) Visit(v state.Visitor) {
 		if b.Level() >= feature.Gates {
 			b.Add(5).AddStructs(len(x.Tags), func(i int) state.Visitable { return &x.Tags[i] })
 		}
-		if b.Level() >= feature.ShipmentsAsSent && (len(x.Substitutes) > 0 || x.Collected || x.IfOpen || x.IsEarly || x.Cumulative || x.Intervention != nil || x.IsFurtherRow) {
+		if b.Level() >= feature.ShipmentsAsSent && (len(x.Substitutes) > 0 || x.Collected || x.IfOpen || x.IsEarly || x.Cumulative || x.Intervention != nil || x.IsFurtherRow || x.Carrier != "" || x.TrackingNumber != "" || x.IsSetAside || x.WaitsUntil != 0) {
 			b.Add(6).AddStructs(len(x.Substitutes), func(i int) state.Visitable { return &x.Substitutes[i] })
 		}
-		if b.Level() >= feature.TableChanges && (x.IfOpen || x.IsEarly || x.Cumulative || x.Intervention != nil || x.IsFurtherRow) {
+		if b.Level() >= feature.TableChanges && (x.IfOpen || x.IsEarly || x.Cumulative || x.Intervention != nil || x.IsFurtherRow || x.Carrier != "" || x.TrackingNumber != "" || x.IsSetAside || x.WaitsUntil != 0) {
 			b.Add(3)
 		}
-		if b.Level() >= feature.Interventions && (x.Intervention != nil || x.IsFurtherRow) {
+		if b.Level() >= feature.Interventions && (x.Intervention != nil || x.IsFurtherRow || x.Carrier != "" || x.TrackingNumber != "" || x.IsSetAside || x.WaitsUntil != 0) {
 			b.Add(5).AddStruct(x.Intervention != nil, x.Intervention)
 		}
-		if b.Level() >= feature.LineRows && (x.IsFurtherRow) {
+		if b.Level() >= feature.LineRows && (x.IsFurtherRow || x.Carrier != "" || x.TrackingNumber != "" || x.IsSetAside || x.WaitsUntil != 0) {
 			b.Add(1)
+		}
+		if b.Level() >= feature.Parcels && (x.Carrier != "" || x.TrackingNumber != "" || x.IsSetAside || x.WaitsUntil != 0) {
+			b.Add(10 + len(x.Carrier) + len(x.TrackingNumber))
+		}
+		if b.Level() >= feature.ReturnChecks && (x.IsSetAside || x.WaitsUntil != 0) {
+			b.Add(10)
 		}
 	} else {
 		v.String("kind", &x.Kind)
@@ -121,20 +139,28 @@ func (x *Parked) Visit(v state.Visitor) {
 		if v.Level() >= feature.Gates {
 			state.VisitStructs(v, "tags", &x.Tags)
 		}
-		if v.Level() >= feature.ShipmentsAsSent && state.VisitsRare(v, len(x.Substitutes) > 0 || x.Collected || x.IfOpen || x.IsEarly || x.Cumulative || x.Intervention != nil || x.IsFurtherRow) {
+		if v.Level() >= feature.ShipmentsAsSent && state.VisitsRare(v, len(x.Substitutes) > 0 || x.Collected || x.IfOpen || x.IsEarly || x.Cumulative || x.Intervention != nil || x.IsFurtherRow || x.Carrier != "" || x.TrackingNumber != "" || x.IsSetAside || x.WaitsUntil != 0) {
 			state.VisitStructs(v, "substitutes", &x.Substitutes)
 			v.Bool("collected", &x.Collected)
 		}
-		if v.Level() >= feature.TableChanges && state.VisitsRare(v, x.IfOpen || x.IsEarly || x.Cumulative || x.Intervention != nil || x.IsFurtherRow) {
+		if v.Level() >= feature.TableChanges && state.VisitsRare(v, x.IfOpen || x.IsEarly || x.Cumulative || x.Intervention != nil || x.IsFurtherRow || x.Carrier != "" || x.TrackingNumber != "" || x.IsSetAside || x.WaitsUntil != 0) {
 			v.Bool("if_open", &x.IfOpen)
 			v.Bool("early", &x.IsEarly)
 			v.Bool("cumulative", &x.Cumulative)
 		}
-		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Intervention != nil || x.IsFurtherRow) {
+		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Intervention != nil || x.IsFurtherRow || x.Carrier != "" || x.TrackingNumber != "" || x.IsSetAside || x.WaitsUntil != 0) {
 			state.VisitOptional(v, "intervention", &x.Intervention)
 		}
-		if v.Level() >= feature.LineRows && state.VisitsRare(v, x.IsFurtherRow) {
+		if v.Level() >= feature.LineRows && state.VisitsRare(v, x.IsFurtherRow || x.Carrier != "" || x.TrackingNumber != "" || x.IsSetAside || x.WaitsUntil != 0) {
 			v.Bool("further_row", &x.IsFurtherRow)
+		}
+		if v.Level() >= feature.Parcels && state.VisitsRare(v, x.Carrier != "" || x.TrackingNumber != "" || x.IsSetAside || x.WaitsUntil != 0) {
+			v.String("carrier", &x.Carrier)
+			v.String("tracking_number", &x.TrackingNumber)
+		}
+		if v.Level() >= feature.ReturnChecks && state.VisitsRare(v, x.IsSetAside || x.WaitsUntil != 0) {
+			v.Bool("set_aside", &x.IsSetAside)
+			v.Time("waits_until", &x.WaitsUntil)
 		}
 	}
 }

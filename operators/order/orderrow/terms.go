@@ -116,6 +116,9 @@ type State struct {
 	Deadlines []Deadline `v:"deadlines" since:"feature.Deadlines" rare:"true"` // the open ones
 	Risks     []string   `v:"risks" since:"feature.Deadlines" rare:"true"`     // why it needs a person
 	Hold      *Hold      `v:"hold" since:"feature.Interventions" rare:"true"`
+
+	Shipments []Shipment `v:"shipments" since:"feature.Parcels" rare:"true"` // oldest first
+	Returns   []Return   `v:"returns" since:"feature.Parcels" rare:"true"`   // oldest first
 }
 
 // StoreTerms shows all terms but the lines and the buyer.

@@ -125,6 +125,80 @@ func (x *Discounts) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Shipment) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.Document).String(x.State).Int(int64(x.At)).String(x.Location).String(x.Store).Int(int64(x.VoidedAt)).String(x.Carrier).
+			String(x.TrackingNumber).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).String(&x.Document).String(&x.State).Int((*int64)(&x.At)).String(&x.Location).String(&x.Store).Int((*int64)(&x.VoidedAt)).String(&x.Carrier).
+			String(&x.TrackingNumber)
+		state.VisitStructs(v, "lines", &x.Lines)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(53+len(x.Document)+len(x.State)+len(x.Location)+len(x.Store)+len(x.Carrier)+len(x.TrackingNumber)).
+			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+	} else {
+		v.String("document", &x.Document)
+		v.String("state", &x.State)
+		v.Time("at", &x.At)
+		v.String("location", &x.Location)
+		v.String("store", &x.Store)
+		v.Time("voided_at", &x.VoidedAt)
+		v.String("carrier", &x.Carrier)
+		v.String("tracking_number", &x.TrackingNumber)
+		state.VisitStructs(v, "lines", &x.Lines)
+	}
+}
+
+func (x *ShippedLine) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Line).String(x.SKU).Int(x.Quantity).Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int(&x.Line).String(&x.SKU).Int(&x.Quantity)
+		state.VisitStructs(v, "parts", &x.Parts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28+len(x.SKU)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+	} else {
+		v.Int("line", &x.Line)
+		v.String("sku", &x.SKU)
+		v.Int("quantity", &x.Quantity)
+		state.VisitStructs(v, "parts", &x.Parts)
+	}
+}
+
+func (x *Return) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Document).String(x.State).Int(int64(x.At)).String(x.Location).String(x.Reason).Int(int64(x.WaitsUntil)).
+			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Document).String(&x.State).Int((*int64)(&x.At)).String(&x.Location).String(&x.Reason).Int((*int64)(&x.WaitsUntil))
+		state.VisitStructs(v, "lines", &x.Lines)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(43+len(x.Document)+len(x.State)+len(x.Location)+len(x.Reason)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+	} else {
+		v.String("document", &x.Document)
+		v.String("state", &x.State)
+		v.Time("at", &x.At)
+		v.String("location", &x.Location)
+		v.String("reason", &x.Reason)
+		v.Time("waits_until", &x.WaitsUntil)
+		state.VisitStructs(v, "lines", &x.Lines)
+	}
+}
+
+func (x *ReturnedLine) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(x.Line).String(x.SKU).Int(x.Quantity))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int(&x.Line).String(&x.SKU).Int(&x.Quantity)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.SKU))
+	} else {
+		v.Int("line", &x.Line)
+		v.String("sku", &x.SKU)
+		v.Int("quantity", &x.Quantity)
+	}
+}
+
 func (x *Head) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(22).String(string(x.Phase)).String(x.Channel).String(x.Location).String(x.Staff).String(x.Currency).
@@ -778,18 +852,22 @@ func (x *State) Visit(v state.Visitor) {
 			Int(int64(x.PromisedBy)).Optional(e, x.Destination != nil, x.Destination).Bool(x.Backorder).Int(x.Reserved).
 			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
 			Structs(e, len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] }))
-		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil || len(x.Shipments) > 0 || len(x.Returns) > 0) {
 			e.End(e.Fields(6).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).
 				Structs(e, len(x.History), func(i int) state.Visitable { return &x.History[i] }).Int(x.Parked).String(x.Imported))
 		}
-		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil || len(x.Shipments) > 0 || len(x.Returns) > 0) {
 			e.End(e.Fields(1).String(x.LocationGroup))
 		}
-		if e.Level() >= feature.Deadlines && (len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+		if e.Level() >= feature.Deadlines && (len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil || len(x.Shipments) > 0 || len(x.Returns) > 0) {
 			e.End(e.Fields(2).Structs(e, len(x.Deadlines), func(i int) state.Visitable { return &x.Deadlines[i] }).Strings(e, x.Risks))
 		}
-		if e.Level() >= feature.Interventions && (x.Hold != nil) {
+		if e.Level() >= feature.Interventions && (x.Hold != nil || len(x.Shipments) > 0 || len(x.Returns) > 0) {
 			e.End(e.Fields(1).Optional(e, x.Hold != nil, x.Hold))
+		}
+		if e.Level() >= feature.Parcels && (len(x.Shipments) > 0 || len(x.Returns) > 0) {
+			e.End(e.Fields(2).Structs(e, len(x.Shipments), func(i int) state.Visitable { return &x.Shipments[i] }).
+				Structs(e, len(x.Returns), func(i int) state.Visitable { return &x.Returns[i] }))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Order).String((*string)(&x.State)).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Placed)).String(&x.Currency)
@@ -815,22 +893,30 @@ func (x *State) Visit(v state.Visitor) {
 		if d.Level() >= feature.Interventions && d.VisitsRare(false) {
 			state.VisitOptional(v, "hold", &x.Hold)
 		}
+		if d.Level() >= feature.Parcels && d.VisitsRare(false) {
+			state.VisitStructs(v, "shipments", &x.Shipments)
+			state.VisitStructs(v, "returns", &x.Returns)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(81+len(x.Order)+len(x.State)+len(x.Currency)).AddStruct(true, &x.Origin).AddStruct(x.Destination != nil, x.Destination).
 			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
 			AddStructs(len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] })
-		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil || len(x.Shipments) > 0 || len(x.Returns) > 0) {
 			b.Add(34+len(x.Service)+len(x.Reservation)+len(x.Imported)).AddStruct(x.Pickup != nil, x.Pickup).
 				AddStructs(len(x.History), func(i int) state.Visitable { return &x.History[i] })
 		}
-		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil || len(x.Shipments) > 0 || len(x.Returns) > 0) {
 			b.Add(5 + len(x.LocationGroup))
 		}
-		if b.Level() >= feature.Deadlines && (len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+		if b.Level() >= feature.Deadlines && (len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil || len(x.Shipments) > 0 || len(x.Returns) > 0) {
 			b.Add(10).AddStructs(len(x.Deadlines), func(i int) state.Visitable { return &x.Deadlines[i] }).AddStrings(x.Risks)
 		}
-		if b.Level() >= feature.Interventions && (x.Hold != nil) {
+		if b.Level() >= feature.Interventions && (x.Hold != nil || len(x.Shipments) > 0 || len(x.Returns) > 0) {
 			b.Add(5).AddStruct(x.Hold != nil, x.Hold)
+		}
+		if b.Level() >= feature.Parcels && (len(x.Shipments) > 0 || len(x.Returns) > 0) {
+			b.Add(10).AddStructs(len(x.Shipments), func(i int) state.Visitable { return &x.Shipments[i] }).
+				AddStructs(len(x.Returns), func(i int) state.Visitable { return &x.Returns[i] })
 		}
 	} else {
 		v.String("order", &x.Order)
@@ -846,7 +932,7 @@ func (x *State) Visit(v state.Visitor) {
 		v.Int("reserved", &x.Reserved)
 		state.VisitStructs(v, "lines", &x.Lines)
 		state.VisitStructs(v, "decisions", &x.Decisions)
-		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil || len(x.Shipments) > 0 || len(x.Returns) > 0) {
 			state.VisitOptional(v, "pickup", &x.Pickup)
 			v.String("service", &x.Service)
 			v.String("reservation", &x.Reservation)
@@ -854,15 +940,19 @@ func (x *State) Visit(v state.Visitor) {
 			v.Int("parked", &x.Parked)
 			v.String("imported", &x.Imported)
 		}
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil || len(x.Shipments) > 0 || len(x.Returns) > 0) {
 			v.String("location_group", &x.LocationGroup)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, len(x.Deadlines) > 0 || len(x.Risks) > 0 || x.Hold != nil || len(x.Shipments) > 0 || len(x.Returns) > 0) {
 			state.VisitStructs(v, "deadlines", &x.Deadlines)
 			state.VisitStrings(v, "risks", &x.Risks)
 		}
-		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Hold != nil) {
+		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Hold != nil || len(x.Shipments) > 0 || len(x.Returns) > 0) {
 			state.VisitOptional(v, "hold", &x.Hold)
+		}
+		if v.Level() >= feature.Parcels && state.VisitsRare(v, len(x.Shipments) > 0 || len(x.Returns) > 0) {
+			state.VisitStructs(v, "shipments", &x.Shipments)
+			state.VisitStructs(v, "returns", &x.Returns)
 		}
 	}
 }

@@ -71,7 +71,7 @@ func (o *Sales) matchReturn(c operators.Context, e *ReturnClaimed) error {
 
 // takeBack notes what comes back of a sale, and completes the answer. It writes nothing if it refuses.
 func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMatched) error {
-	sale := o.findSale(c, e)
+	sale := o.findSale(c, &operators.Scratch[salesScratch](c).zones, e.Zone, e.ReceiptDay)
 	if sale == nil {
 		return nil
 	}
@@ -117,9 +117,8 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 }
 
 // findSale returns the sale of the day that a return names, in either form in which [Sales.storeSale] keeps it, or nil.
-func (o *Sales) findSale(c operators.Context, e *ReturnClaimed) (sale *storedSale) {
-	zones := &operators.Scratch[salesScratch](c).zones
-	isNamed := func(t state.Time) bool { return zones.LocalDate(e.Zone, t) == e.ReceiptDay }
+func (o *Sales) findSale(c operators.Reader, zones *reference.TimeZones, zone, date string) (sale *storedSale) {
+	isNamed := func(t state.Time) bool { return zones.LocalDate(zone, t) == date }
 	if r := o.receipts.Stored(c, rowReceipt); r != nil && isNamed(r.Time) {
 		sale = (&storedSale{time: r.Time})
 		if r.Content != nil {
@@ -128,7 +127,7 @@ func (o *Sales) findSale(c operators.Context, e *ReturnClaimed) (sale *storedSal
 		}
 	}
 	// Rows begin with the time in UTC, which is at most a day from the local one. A till may use the number every day.
-	day, _ := reference.ParseDay(e.ReceiptDay)
+	day, _ := reference.ParseDay(date)
 	end := reference.FormatDay(day + 2)
 	o.contents.ScanFrom(c, "", reference.FormatDay(day-1), func(row string, chunk *ReceiptContent) bool {
 		if t, ok := parseSaleTime(row); ok && isNamed(t) {

@@ -46,6 +46,7 @@ func (o *Sales) Declare(d *operators.Declaration) {
 	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.Marks.Declare(d)
 	o.rehearsalQuery = operators.Answers(d, "rehearsal", o.rehearseImport)
+	o.soldQuery = operators.Answers(d, "sold", o.answerSold)
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.receipts = operators.Keeps[Receipt](d, "receipts", operators.Main(), operators.Lifetime(ReceiptLifetime))
@@ -220,5 +221,27 @@ func (x *ReturnMatched) Visit(v state.Visitor) {
 		if v.Level() >= feature.LateReturns && state.VisitsRare(v, x.Sold != 0) {
 			v.Time("sold", &x.Sold)
 		}
+	}
+}
+
+func (x *SoldQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Day))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Day)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Day))
+	} else {
+		v.String("day", &x.Day)
+	}
+}
+
+func (x *SoldAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Strings(e, x.SKUs))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStrings(x.SKUs)
+	} else {
+		state.VisitStrings(v, "skus", &x.SKUs)
 	}
 }

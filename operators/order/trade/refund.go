@@ -207,7 +207,8 @@ const (
 	// line number for the SKU.
 	// Remedy: Fix the sender.
 	CodeLineUnknown = "line_unknown"
-	// Dead letter: The return exceeds the quantity shipped or sold, minus earlier returns.
+	// Dead letter: The return exceeds the quantity shipped or sold, minus earlier returns. A return of an order's
+	// unshipped units first waits 7 days for their shipment.
 	// Remedy: For an order, redrive once the missing shipment is applied. For a receipt, correct the return.
 	CodeReturnExceeds = "return_exceeds"
 	// Dead letter: A return arrived after the return period (only at an old feature level).

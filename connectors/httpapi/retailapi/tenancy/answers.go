@@ -116,6 +116,9 @@ func (t *Tenant) NarrowOrder(ctx context.Context, s orderrow.State) (_ *orderrow
 	for _, l := range s.Lines {
 		s.Reserved += l.Reserved()
 	}
+	if err := t.narrowDocuments(ctx, &s); err != nil {
+		return nil, err
+	}
 	if t.hasMade(s.Order) {
 		s.Decisions, s.History = route.MapBodies(s.Decisions, hideCost), slices.Clone(s.History)
 		for i := range s.History {
@@ -134,6 +137,7 @@ func (t *Tenant) NarrowOrder(ctx context.Context, s orderrow.State) (_ *orderrow
 func narrowRetailersOrder(s *orderrow.State) *orderrow.State {
 	part := &orderrow.State{Order: s.Order, State: s.State, Placed: s.Placed, Currency: s.Currency, Origin: s.Origin, PromisedBy: s.PromisedBy,
 		Destination: s.Destination, Backorder: s.Backorder, Reserved: s.Reserved, Lines: s.Lines, Service: s.Service, Imported: s.Imported}
+	part.Shipments, part.Returns = s.Shipments, s.Returns
 	if p := s.Pickup; p != nil {
 		part.Pickup = &orderrow.PickupState{Location: p.Location, Nearest: p.Nearest, ShipToStore: p.ShipToStore}
 	}

@@ -20,13 +20,14 @@ import (
 type Sender struct {
 	*Tenant
 	campaigns map[string]string // the stored name of each that the body has named
+	sold      map[string]bool   // the keys of the body's earlier receipts, which are not applied yet
 	dropped   []string          // the fields that the event at hand has lost
 	prefixes  []string          // of the campaigns that it names
 }
 
 // NewSender returns the sender of one body.
 func NewSender(c *access.Caller, stages *backend.Stages) *Sender {
-	return &Sender{Tenant: newTenant(c, stages), campaigns: map[string]string{}}
+	return &Sender{Tenant: newTenant(c, stages), campaigns: map[string]string{}, sold: map[string]bool{}}
 }
 
 // AdoptEvent gives each name in an event its stored form, and returns the fields that the event has lost.

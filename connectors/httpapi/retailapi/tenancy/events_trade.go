@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/operators/order/till"
 	"anabranch.dev/operators/rfid"
 )
 
@@ -136,10 +137,16 @@ func (s *Sender) AdoptProgress(ctx context.Context, eventType string, e *event.O
 
 // AdoptReturn is [Sender.AdoptDocument], and also adopts the receipt and the tags.
 func (s *Sender) AdoptReturn(ctx context.Context, e *event.ReturnReceived) error {
-	if err := s.QualifyAll(&e.Receipt); err != nil {
+	isRetailers, err := s.resolveReceipt(ctx, e)
+	if err != nil {
 		return err
 	}
-	if err := s.AdoptDocument(ctx, &e.Order, &e.Document, e.Lines); err != nil {
+	if isRetailers {
+		err = s.adoptRetailersLines(ctx, &e.Document, e.Lines)
+	} else {
+		err = s.AdoptDocument(ctx, &e.Order, &e.Document, e.Lines)
+	}
+	if err != nil {
 		return err
 	}
 	return s.dropOtherTags(ctx, e.EPCs)
@@ -151,6 +158,7 @@ func (s *Sender) AdoptSale(ctx context.Context, e *event.SaleCompleted) error {
 	if err := s.QualifyAll(&e.Receipt); err != nil {
 		return err
 	}
+	s.sold[till.ReceiptKey(e)] = true
 	if err := s.limitToMaker(e.Receipt).adoptOwnLines(ctx, e.Lines); err != nil {
 		return err
 	}

@@ -104,8 +104,8 @@ func (t *Tenant) refuseSKU(name string) error {
 
 // CodeAmbiguous refuses a name that would stand for two things.
 //
-// API error (409): A brand's token specified an order number or SKU that matches both the brand's own record and a
-// retailer's record that involves the brand. The field `detail` says how to specify each.
+// API error (409): A brand's token specified an order number, receipt number or SKU that matches both the brand's own
+// record and a retailer's record that involves the brand. The field `detail` says how to specify each.
 const CodeAmbiguous = "name_ambiguous"
 
 func refuseAmbiguous(what, name, made string) error {

@@ -48,7 +48,8 @@ func renderOrder(o *orderrow.State, w *ui.Page) {
 	for _, d := range o.Deadlines {
 		deadlines.AddRow(d.Step, d.Location, formatDate(d.Due), formatDate(d.MovesAt))
 	}
-	w.PrintFilledTables(tabulateDecisions(o.Decisions), tabulateDeliveries(o.Decisions...), deadlines, history)
+	w.PrintFilledTables(tabulateShipments(o.Shipments), tabulateReturns(o.Returns), tabulateDecisions(o.Decisions),
+		tabulateDeliveries(o.Decisions...), deadlines, history)
 }
 
 // describeTerms says how and by when the order is to reach its customer, if it has asked for anything.
@@ -89,6 +90,36 @@ func describeChange(e *event.OrderChanged) string {
 		text = joinNonEmpty(text, "; ", joinNonEmpty(fmt.Sprintf("%d × %s", l.Quantity, l.SKU), ": ", formatParts(l.Parts)))
 	}
 	return text
+}
+
+func tabulateShipments(shipments []orderrow.Shipment) *ui.Table {
+	t := ui.NewTable("SHIPMENT", "STATE", "TIME", "FROM", "TRACKING", "GOODS")
+	for _, s := range shipments {
+		var goods []string
+		for _, l := range s.Lines {
+			text := fmt.Sprintf("%d × %s", l.Quantity, l.SKU)
+			if s.Location == "" {
+				text = joinNonEmpty(text, ": ", formatParts(l.Parts))
+			}
+			goods = append(goods, text)
+		}
+		t.AddRow(s.Document, s.State, formatDate(s.At), joinNonEmpty(s.Location, " ", prefixText("to ", s.Store)),
+			joinNonEmpty(s.Carrier, " ", s.TrackingNumber), strings.Join(goods, "; "))
+	}
+	return t
+}
+
+func tabulateReturns(returns []orderrow.Return) *ui.Table {
+	t := ui.NewTable("RETURN", "STATE", "TIME", "LOCATION", "REASON", "GOODS")
+	for _, r := range returns {
+		var goods []string
+		for _, l := range r.Lines {
+			goods = append(goods, fmt.Sprintf("%d × %s", l.Quantity, l.SKU))
+		}
+		progress := r.State + prefixText(" for its shipment until ", formatDate(r.WaitsUntil))
+		t.AddRow(r.Document, progress, formatDate(r.At), r.Location, r.Reason, strings.Join(goods, "; "))
+	}
+	return t
 }
 
 func tabulateDecisions(decisions []explanation.DecisionRow) *ui.Table {

@@ -19,6 +19,7 @@
   import Goods from "./Goods.svelte";
   import OrderActions from "./OrderActions.svelte";
   import OrderLife from "./OrderLife.svelte";
+  import Parcels from "./Parcels.svelte";
   import Verdict from "./Verdict.svelte";
   import WhyThisPlace from "./WhyThisPlace.svelte";
   import { rankRisks } from "./risks";
@@ -60,6 +61,7 @@
       <div class="with-aside">
         <div class="stack">
           <Goods {order} />
+          <Parcels {order} />
           <Loaded from={explanation}>
             {#snippet children(found)}{#if found}<WhyThisPlace explanation={found} /><Candidates
                   explanation={found}

@@ -1,0 +1,167 @@
+package order
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/state"
+)
+
+// shipmentLog writes the rows that a [shipmentList] reads, and their tracking (tracking.go).
+type shipmentLog struct {
+	*call
+	*shipmentList
+
+	lines []*orderrow.Line // memory that calls reuse
+}
+
+// storeImplied gives the implied shipments rows. It must precede each event that adds or changes a shipment.
+func (lg *shipmentLog) storeImplied(p *intake.Parked) {
+	if lg.level < feature.Parcels || lg.shipments.HasRows(lg.c) || !lg.mayHaveShipments() {
+		return
+	}
+	pending := ""
+	if p.Kind == intake.KindShipped {
+		pending = intake.DocumentRow(p.Kind, p.Document)
+	}
+	for i, s := range lg.listImplied(lg.c, &lg.rows, pending) {
+		key := operators.RowKey(s.Document) + operators.RowNumber(uint64(s.At)) + operators.RowNumber(uint64(i))
+		lg.storeShipment(storedShipment{key, s})
+	}
+}
+
+// mayHaveShipments spares the first shipment of most orders the search for earlier ones.
+func (lg *shipmentLog) mayHaveShipments() bool {
+	lg.lines = lg.rows.ListLines(lg.lines[:0])
+	hasShipped := slices.ContainsFunc(lg.lines, func(l *orderrow.Line) bool { return l.Shipped > 0 })
+	clear(lg.lines)
+	return hasShipped || lg.head.ReadExtras().Changes > 0
+}
+
+// addShipment lists a shipment to the customer, or a collection.
+func (lg *shipmentLog) addShipment(p *intake.Parked, sent *releaseBatch, isInHistory bool) {
+	isAsDecided := lg.head.Attempt == 1 && lg.head.Releases == 0 && lg.head.Reserved == 0
+	if lg.level < feature.Parcels || len(sent.claims) > 0 && (isInHistory || isAsDecided) && lg.mayBeImplied(p) {
+		return
+	}
+	s := orderrow.Shipment{State: event.ChangeShipped, Lines: convertLines(sent.listChanged())}
+	if p.Collected {
+		s.State = event.ChangeCollected
+	}
+	lg.addReport(p, s)
+}
+
+// addParcelToStore lists a parcel to the store of a pickup, which always enters the history.
+func (lg *shipmentLog) addParcelToStore(p *intake.Parked, store string, lines []event.ChangedLine) {
+	if lg.level >= feature.Parcels && !lg.mayBeImplied(p) {
+		lg.addReport(p, orderrow.Shipment{State: event.ChangeSentToStore, Store: store, Lines: convertLines(lines)})
+	}
+}
+
+// mayBeImplied reports whether a shipment is the order's first, and says nothing that only its own rows can hold.
+func (lg *shipmentLog) mayBeImplied(p *intake.Parked) bool {
+	return !p.HasTracking() && !lg.head.IsImported() && !lg.shipments.HasRows(lg.c)
+}
+
+// addPastShipment lists an imported shipment, unless it says no more than the order's lines do.
+func (lg *shipmentLog) addPastShipment(p *intake.Parked, shipped []event.Line) {
+	if lg.level < feature.Parcels || len(shipped) == 0 || p.Document == "" && p.Location == "" && !p.HasTracking() {
+		return
+	}
+	s := orderrow.Shipment{State: event.ChangeShipped}
+	for _, g := range shipped {
+		if l, _ := lg.rows.ReadLine(g.Line); l.WithoutStock {
+			continue
+		}
+		line := orderrow.ShippedLine{Line: g.Line, SKU: g.SKU, Quantity: g.Quantity}
+		if p.Location != "" {
+			line.Parts = []event.Part{{Location: p.Location, Pool: p.Pool, Quantity: g.Quantity}}
+		}
+		s.Lines = append(s.Lines, line)
+	}
+	lg.addReport(p, s)
+}
+
+// addReport completes a shipment by what its event says, and stores it.
+func (lg *shipmentLog) addReport(p *intake.Parked, s orderrow.Shipment) {
+	s.Document, s.At = intake.TrimDocument(p.Document), p.Time
+	s.Location = cmp.Or(orderrow.FindLocation(s.Lines), p.Location)
+	key := operators.RowKey(s.Document) + nameReport(p)
+	lg.storeShipment(storedShipment{key, s})
+	if p.HasTracking() {
+		lg.updateTracking(key, p)
+	}
+}
+
+func (lg *shipmentLog) storeShipment(s storedShipment) {
+	rest := s.Lines
+	for chunk := 0; chunk == 0 || len(rest) > 0; chunk++ {
+		n, _ := countFitting(rest[:min(len(rest), changeLines)], changeRoom, weighShipped)
+		s.Lines, rest = rest[:n], rest[n:]
+		lg.shipments.Set(lg.c, nameChunk(s.key, chunk), s.Shipment)
+	}
+}
+
+func weighShipped(l *orderrow.ShippedLine) int {
+	return 1 + weighNumber(l.Line) + weighText(l.SKU) + weighNumber(l.Quantity) + weighRecordParts(l.Parts)
+}
+
+// voidShipments marks the shipment of a void's number that had the voided goods. If no single one had, the void has
+// taken back all that went to the customer under that number.
+func (lg *shipmentLog) voidShipments(p *intake.Parked, voided []event.ChangedLine) {
+	if lg.level < feature.Parcels {
+		return
+	}
+	meant := slices.DeleteFunc(lg.readShipments(lg.c, operators.RowKey(p.Document)), func(s storedShipment) bool {
+		return s.VoidedAt != 0 || s.Store != ""
+	})
+	goods := sumShipped(convertLines(voided))
+	for _, s := range slices.Backward(meant) {
+		if maps.Equal(sumShipped(s.Lines), goods) && mayHaveLeft(&s.Shipment, p.Location) {
+			lg.markVoided(s, p)
+			return
+		}
+	}
+	for _, s := range meant {
+		lg.markVoided(s, p)
+	}
+}
+
+// voidParcelsToStore marks the parcels of a void's number that are still on their way. It must precede the void.
+func (lg *shipmentLog) voidParcelsToStore(p *intake.Parked, book *consignmentBook) {
+	if lg.level < feature.Parcels {
+		return
+	}
+	prefix, isOnItsWay := operators.RowKey(p.Document), map[state.Time]bool{}
+	book.goods.Each(lg.c, prefix, func(_ string, g *consignedGoods) { isOnItsWay[g.Sent] = true })
+	for _, s := range lg.readShipments(lg.c, prefix) {
+		if s.State == event.ChangeSentToStore && isOnItsWay[s.At] {
+			lg.markVoided(s, p)
+		}
+	}
+}
+
+func (lg *shipmentLog) markVoided(s storedShipment, void *intake.Parked) {
+	s.State, s.VoidedAt = event.ChangeVoided, void.Time
+	lg.storeShipment(s)
+}
+
+// sumShipped returns the units of each SKU.
+func sumShipped(lines []orderrow.ShippedLine) map[string]int64 {
+	units := map[string]int64{}
+	for _, l := range lines {
+		units[l.SKU] += l.Quantity
+	}
+	return units
+}
+
+// mayHaveLeft reports whether a shipment agrees with the location that an event names, if any.
+func mayHaveLeft(s *orderrow.Shipment, location string) bool {
+	return location == "" || s.Location == "" || s.Location == location
+}
