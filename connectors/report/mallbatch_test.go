@@ -218,13 +218,13 @@ func (b *mallBatch) countSales(by []string) mallFigures {
 			members[segment]++
 			for _, a := range acts {
 				labels := map[string]string{"segment": segment, "currency": a.currency, "day": formatUTC(a.at), "place": a.place}
-				if a.place == "bund" {
+				if a.order != nil { // a refund is charged to the seller
+					labels["place"] = a.order.place
+				}
+				if labels["place"] == "bund" {
 					labels["day"] = formatUTC(a.at + 8*state.Hour)
 				}
-				if a.kind == "order.cancelled" { // it names no location
-					labels["place"], labels["day"] = "", formatInMallZone(a.at)
-				}
-				labels["month"], labels["city_tier"] = labels["day"][:7], findMallTier(a.place, acts)
+				labels["month"], labels["city_tier"] = labels["day"][:7], findMallTier(labels["place"], acts)
 				for _, l := range a.lines {
 					labels["brand"] = l.brand
 					var values []string

@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"maps"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -48,15 +49,32 @@ func (a *mallAct) giveDiscounts(random *rand.Rand) {
 	if random.IntN(4) == 0 {
 		return
 	}
-	var whole float64
+	var whole int
 	for _, l := range a.lines {
-		whole += l.sumPaid()
+		whole += l.countCents()
 	}
-	off := 1 + random.IntN(int(whole*0.8))
+	off := 1 + random.IntN(whole*8/1000)
 	a.discounts = append(a.discounts, mallLine{sku: "voucher", units: 1, price: -off})
+	var before int
 	for i, l := range a.lines {
-		a.lines[i].share += (float64(l.price) - l.share) * float64(off) / whole
+		after := before + l.countCents()
+		cents := 100*off*after/whole - 100*off*before/whole
+		a.lines[i].share += float64(cents) / 100 / float64(l.units)
+		before = after
 	}
+}
+
+func (l mallLine) countCents() int { return int(math.Round(100 * l.sumPaid())) }
+
+// splitOff divides a line into its first units and the rest. The first units cost whole cents, rounded down.
+func (l mallLine) splitOff(units int) (first, rest mallLine) {
+	withCents := func(units, cents int) mallLine {
+		part := l
+		part.units, part.share = units, float64(l.price)-float64(cents)/100/float64(max(1, units))
+		return part
+	}
+	cents := l.countCents() * units / l.units
+	return withCents(units, cents), withCents(l.units-units, l.countCents()-cents)
 }
 
 // planMallRefunds undoes one unit of a purchase, or all of it, or first one and then the other.
@@ -72,10 +90,13 @@ func planMallRefunds(random *rand.Rand, kind string, purchase, after *mallAct) (
 	}
 	rest, steps := slices.Clone(purchase.lines), random.IntN(3)
 	if steps > 0 {
-		one := rest[0]
-		one.units = 1
+		var one mallLine
+		if kind == "return.received" {
+			one, rest[0] = rest[0].splitOff(1)
+		} else { // a cancellation takes the last unit
+			rest[0], one = rest[0].splitOff(rest[0].units - 1)
+		}
 		add([]mallLine{one}, true)
-		rest[0].units--
 	}
 	rest = slices.DeleteFunc(rest, func(l mallLine) bool { return l.units == 0 })
 	if steps < 2 && len(rest) > 0 {
@@ -145,8 +166,18 @@ func TestBrandsGetWhatWasPaid(t *testing.T) {
 		"a cancellation that names the discount": {place("Alder 85, Birch 85", coat, bag, voucher), cancel("Birch 100", priced(coat, voucher)), cancelAll},
 		"a return that names the discount": {sell("Alder 85, Birch 85", coat, bag, voucher), giveBack("1", "Birch 100", priced(coat, voucher)),
 			giveBack("2", "", unpriced(bag))},
-		"the discount of an SKU among two brands": {sell("Alder 85, Birch 85", coat, line("Alder-0", -30), bag), giveBack("1", "Alder 70", unpriced(bag)),
+		"the discount of an SKU among two brands": {sell("Alder 70, Birch 100", coat, line("Alder-0", -30), bag), giveBack("1", "Alder 70", unpriced(bag)),
 			giveBack("2", "", unpriced(coat))},
+		"the discount of an SKU in an order": {place("Alder 70, Birch 100", coat, line("Alder-0", -30), bag),
+			cancel("Birch 100", unpriced(coat)), cancelAll},
+		"the discount of unbranded goods": {{"stock.counted", `"sku":"hat","location":"depot","quantity":5`, ""},
+			place(" 70, Birch 100", line("hat", 100), line("hat", -30), bag),
+			cancel("Birch 100", unpriced(line("hat", 0))), cancelAll},
+		"a cancellation at the amount paid": {place("Alder 85, Birch 85", coat, bag, voucher),
+			cancel("Birch 85", priced(line("Alder-0", 85))), cancelAll},
+		"whole cents": {sell("Alder 91.9, Birch 248.1", coat, line("Birch-0", 270), voucher),
+			giveBack("1", "Birch 248.1", unpriced(coat))},
+		"a void":                           {sell("Alder -70, Birch -100", line("Alder-0", -100), line("Alder-0", 30), line("Birch-0", -100))},
 		"a lower price without a discount": {sell("Alder 100, Birch 100", coat, bag), giveBack("1", "Alder 40, Birch 100", priced(line("Alder-0", 60)))},
 		"a charge for restocking":          {sell("Alder 100, Birch 100", coat, bag), giveBack("1", " 5, Birch 100", priced(coat, line("restock", -5)))},
 		"a refund on a later receipt":      {sell("Alder -70", mallLine{sku: "Alder-0", units: -1, price: 100}, mallLine{sku: "voucher", units: -1, price: -30})},

@@ -116,3 +116,16 @@ func TestTradeOfTooManyRowsIsRefused(t *testing.T) {
 		t.Errorf("with two more SKUs, the error is %v; want the advice to narrow the report", err)
 	}
 }
+
+func TestRefundIsChargedToTheChannelOfItsReceipt(t *testing.T) {
+	m := openCountingMall(t, 1)
+	const lines = `"lines":[{"line":1,"sku":"Alder-0","quantity":1,"unit_price":"10"}]`
+	m.send("sale.completed", `"receipt":"r","channel":"franchise_store","location":"jiaxing","currency":"CNY",`+lines)
+	m.send("return.received", `"document":"d","channel":"own_online","location":"bund",`+
+		`"receipt":"r","receipt_location":"jiaxing","receipt_day":%q,`+lines, formatUTC(m.Now()))
+	m.stepTo(m.Now() + state.Minute)
+	rows := m.ask(Question{Measure: "trade", By: []string{"place", "channel"}}).Rows
+	if len(rows) != 1 || rows[0][0] != "jiaxing" || rows[0][1] != "franchise_store" {
+		t.Errorf("trade by place and channel = %v; want one row for the sale and its refund", rows)
+	}
+}

@@ -70,6 +70,15 @@ func multiplyDivide(a, b, by int64) int64 {
 	return product.Div(product, big.NewInt(by)).Int64()
 }
 
+// prorateInCents rounds a part of an amount down to a cent, unless the part is the whole.
+func prorateInCents(amount, part, whole int64) int64 {
+	const cent = int64(state.One / 100)
+	if part == whole {
+		return amount
+	}
+	return multiplyDivide(amount, part, whole) / cent * cent
+}
+
 // openPurchase spreads the discounts: those with the SKU of goods over these, and then the others over all.
 func (b *books) openPurchase(key string, p *purchase, lines []event.Line) *purchase {
 	for _, l := range lines {
@@ -83,7 +92,7 @@ func (b *books) openPurchase(key string, p *purchase, lines []event.Line) *purch
 			all += l.paid
 		}
 		for _, l := range from {
-			share := multiplyDivide(discount, before+l.paid, all) - multiplyDivide(discount, before, all)
+			share := prorateInCents(discount, before+l.paid, all) - prorateInCents(discount, before, all)
 			before += l.paid
 			l.paid -= share
 		}
@@ -115,7 +124,10 @@ func (p *purchase) findLine(number int64) *bookedLine {
 
 // payBetween returns what is paid for the units after the first from, up to until.
 func (l *bookedLine) payBetween(from, until int64) int64 {
-	return multiplyDivide(l.paid, until, l.Quantity) - multiplyDivide(l.paid, from, l.Quantity)
+	if l.paid == l.Quantity*int64(l.UnitPrice) {
+		return (until - from) * int64(l.UnitPrice)
+	}
+	return prorateInCents(l.paid, until, l.Quantity) - prorateInCents(l.paid, from, l.Quantity)
 }
 
 func (b *books) label(p *purchase, place, fulfiller, sku string, at state.Time) labels {

@@ -152,7 +152,7 @@ func (d *fieldDeriver) deriveField(f *Field) error {
 		f.addMemberRule("quantity", eventtag.Signed|eventtag.Refund)
 	}
 	if f.Has(eventtag.Till) {
-		f.addMemberRule("quantity", eventtag.Signed)
+		f.addMemberRule("quantity", eventtag.Signed|eventtag.Zero)
 		f.addMemberRule("sku", eventtag.Till)
 	}
 	siblings := Field{Members: d.members[f.Owner]}

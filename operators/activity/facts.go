@@ -338,12 +338,16 @@ func (o *Interactions) emitLines(c operators.Context, kind string, who []event.I
 func (o *Interactions) fillItems(c operators.Context, f *event.Fact, lines []event.Line) int {
 	f.Items = operators.Scratch[slabs](c).items.Make(min(len(lines), maxItemsBytes/itemBytes))[:0]
 	size := 0
-	for i := range lines {
+	for i := 0; i < len(lines); i++ {
 		l := &lines[i]
 		item := event.NewFactItem(l.SKU, event.WholeUnits(l.Quantity, l.Decimals), event.LineAmount(l), o.Products.Get(c, l.SKU))
 		size += itemBytes + len(item.SKU) + len(item.Brand) + len(item.Category)
 		if size > maxItemsBytes && i > 0 {
 			return i
+		}
+		if i+1 < len(lines) && lines[i+1].IsShareOf(l) {
+			i++
+			item.Amount += lines[i].UnitPrice
 		}
 		f.Items = append(f.Items, item)
 		f.Quantity += item.Quantity

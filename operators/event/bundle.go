@@ -4,6 +4,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -42,12 +43,29 @@ const maxBundleDepth = 4
 //
 // It rejects lines whose decimals differ from their product's: sender and catalogue disagree by a factor of 1000.
 // A line of an unknown product is trusted.
-func ResolveLines(c operators.Context, products operators.Broadcast[Product], lines []Line) ([]ResolvedLine, error) {
-	return ResolveLinesWith(func(sku string) *Product { return products.Get(c, sku) }, lines)
+//
+// The parts' prices are whole minor units of the currency. Without a currency they are whole hundredths.
+func ResolveLines(
+	c operators.Context, products operators.Broadcast[Product], lines []Line, currency string,
+) ([]ResolvedLine, error) {
+	findUnit := func() state.Decimal {
+		if c.Level() < feature.MinorUnits {
+			return cent
+		}
+		return MinorUnit(currency)
+	}
+	return resolveLines(func(sku string) *Product { return products.Get(c, sku) }, lines, findUnit)
 }
 
 // ResolveLinesWith is [ResolveLines] outside an operator. findProduct returns nil for an unknown SKU.
-func ResolveLinesWith(findProduct func(sku string) *Product, lines []Line) ([]ResolvedLine, error) {
+func ResolveLinesWith(findProduct func(sku string) *Product, lines []Line, currency string) ([]ResolvedLine, error) {
+	return resolveLines(findProduct, lines, func() state.Decimal { return MinorUnit(currency) })
+}
+
+// resolveLines calls findUnit only for a bundle, so that plain lines do not pay for the lookup.
+func resolveLines(
+	findProduct func(string) *Product, lines []Line, findUnit func() state.Decimal,
+) ([]ResolvedLine, error) {
 	plain, last := true, int64(0)
 	for i := range lines {
 		l := &lines[i]
@@ -71,7 +89,7 @@ func ResolveLinesWith(findProduct func(sku string) *Product, lines []Line) ([]Re
 		if err != nil {
 			return nil, err
 		}
-		for i, part := range shareBundlePrice(parts, l.UnitPrice) {
+		for i, part := range shareBundlePrice(parts, l.UnitPrice, findUnit()) {
 			one := Line{Line: l.Line, SKU: part.sku, Quantity: l.Quantity * part.each, UnitPrice: part.price}
 			if i > 0 {
 				last++
@@ -126,17 +144,17 @@ func listParts(findProduct func(string) *Product, parts []bundled, l *Line, bund
 	return parts, nil
 }
 
-// shareBundlePrice gives the parts unit prices in whole cents that add up to the bundle's. They are in
+// shareBundlePrice gives the parts unit prices in whole minor units that add up to the bundle's. They are in
 // proportion to the parts' own prices if all have one in the same currency, and otherwise equal. One
 // unit takes what is left over, and becomes a part of its own if it has to.
-func shareBundlePrice(parts []bundled, price state.Decimal) []bundled {
-	const cent = state.One / 100
+func shareBundlePrice(parts []bundled, price, unit state.Decimal) []bundled {
+	grain := min(cent, unit) // of the weights
 	priced := !slices.ContainsFunc(parts, func(p bundled) bool {
-		return p.product == nil || p.product.Price < cent || p.product.Price > MaxAmount/state.Decimal(p.each) || p.product.Currency != parts[0].product.Currency
+		return p.product == nil || p.product.Price < grain || p.product.Price > MaxAmount/state.Decimal(p.each) || p.product.Currency != parts[0].product.Currency
 	})
 	weightOf := func(p *bundled) uint64 {
 		if priced {
-			return uint64(p.product.Price / cent)
+			return uint64(p.product.Price / grain)
 		}
 		return 1
 	}
@@ -146,9 +164,9 @@ func shareBundlePrice(parts []bundled, price state.Decimal) []bundled {
 	}
 	left := price
 	for i := range parts {
-		high, low := bits.Mul64(uint64(price/cent), weightOf(&parts[i]))
-		cents, _ := bits.Div64(high, low, all)
-		parts[i].price = state.Decimal(cents) * cent
+		high, low := bits.Mul64(uint64(price/unit), weightOf(&parts[i]))
+		units, _ := bits.Div64(high, low, all)
+		parts[i].price = state.Decimal(units) * unit
 		left -= parts[i].price * state.Decimal(parts[i].each)
 	}
 	if left == 0 {

@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -25,8 +26,10 @@ func (c catalogue) BroadcastRow(_ *state.Table, sku string) state.Visitable {
 	return nil
 }
 
+func (catalogue) Level() uint8 { return feature.Newest }
+
 func resolve(products map[string]*event.Product, lines ...event.Line) ([]event.ResolvedLine, error) {
-	return event.ResolveLines(catalogue{products: products}, operators.Broadcast[event.Product]{ReadPort: &operators.ReadPort{}}, lines)
+	return event.ResolveLines(catalogue{products: products}, operators.Broadcast[event.Product]{ReadPort: &operators.ReadPort{}}, lines, "EUR")
 }
 
 func TestResolveLines(t *testing.T) {

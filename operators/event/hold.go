@@ -207,6 +207,8 @@ type GoodsMoved struct {
 	EPCs     []string   `v:"epcs" since:"feature.Gates"`
 
 	IsLate bool `v:"late" since:"feature.LateReturns" rare:"true"` // they came back after their return period
+	// IfStocked drops a return of an SKU that has no inventory position. Such an SKU may be the name of a voucher.
+	IfStocked bool `v:"if_stocked" since:"feature.MinorUnits" rare:"true"`
 }
 
 // ShortfallFound ("shortfall.found", SKU → order) says that reserved goods are

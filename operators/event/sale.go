@@ -81,7 +81,7 @@ type SaleCompleted struct {
 	Currency     string       `wire:"currency" privacy:"shown" rules:"required,currency"` // the currency of the lines' prices
 	Customer     []Identifier `wire:"customer"`                                           // the buyer
 	PaymentToken string       `wire:"payment_token" privacy:"pseudonym"`                  // the tokenised payment method
-	// The receipt's lines. Every line except a discount requires `sku`.
+	// The receipt's lines. Every line except a discount requires `sku`. A line with a `quantity` of 0 is ignored.
 	Lines []Line   `wire:"lines" rules:"required,priced,discounts,till"`
 	EPCs  LineEPCs `wire:"lines.epcs" privacy:"kept" rules:"epc"` // up to 1,000 RFID tags of the units; see docs/reference/features/rfid.md#exits
 }
@@ -103,7 +103,8 @@ func (e *SaleCompleted) Visit(v state.Visitor) {
 func (l *Line) IsSold() bool { return l.Quantity > 0 && l.UnitPrice >= 0 }
 
 // CheckReceiptLines is [CheckLines] for a sale. From feature.TillReceipts on, a line may have a negative
-// quantity, and a discount no SKU. It reports whether there is such a line.
+// quantity, and a discount no SKU. From feature.MinorUnits on, a quantity may be 0.
+// It reports whether there is such a line.
 func CheckReceiptLines(lines []Line, level uint8) (irregular bool, err error) {
 	if err = CheckLines(lines, MinPrice(level)); err == nil || level < feature.TillReceipts {
 		return false, err
@@ -113,6 +114,9 @@ func CheckReceiptLines(lines []Line, level uint8) (irregular bool, err error) {
 		l := &lines[i]
 		if l.Quantity = max(l.Quantity, -l.Quantity); l.SKU == "" && l.UnitPrice < 0 {
 			l.SKU = "discount"
+		}
+		if l.Quantity == 0 && level >= feature.MinorUnits {
+			l.Quantity, l.UnitPrice = 1, 0 // the line is dropped later, so its price is not checked
 		}
 	}
 	return true, CheckLines(lines, MinPrice(level))

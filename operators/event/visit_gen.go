@@ -3294,8 +3294,11 @@ func (x *GoodsMoved) Visit(v state.Visitor) {
 		if e.Level() >= feature.Gates {
 			e.End(e.Fields(1).Strings(e, x.EPCs))
 		}
-		if e.Level() >= feature.LateReturns && (x.IsLate) {
+		if e.Level() >= feature.LateReturns && (x.IsLate || x.IfStocked) {
 			e.End(e.Fields(1).Bool(x.IsLate))
+		}
+		if e.Level() >= feature.MinorUnits && (x.IfStocked) {
+			e.End(e.Fields(1).Bool(x.IfStocked))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.SKU).String(&x.Kind).String(&x.Document).Int(&x.Line).String(&x.Location).String(&x.Pool).Int(&x.Quantity).Int((*int64)(&x.Time))
@@ -3305,12 +3308,18 @@ func (x *GoodsMoved) Visit(v state.Visitor) {
 		if d.Level() >= feature.LateReturns && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.IsLate)
 		}
+		if d.Level() >= feature.MinorUnits && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IfStocked)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(52 + len(x.SKU) + len(x.Kind) + len(x.Document) + len(x.Location) + len(x.Pool))
 		if b.Level() >= feature.Gates {
 			b.Add(5).AddStrings(x.EPCs)
 		}
-		if b.Level() >= feature.LateReturns && (x.IsLate) {
+		if b.Level() >= feature.LateReturns && (x.IsLate || x.IfStocked) {
+			b.Add(1)
+		}
+		if b.Level() >= feature.MinorUnits && (x.IfStocked) {
 			b.Add(1)
 		}
 	} else {
@@ -3325,8 +3334,11 @@ func (x *GoodsMoved) Visit(v state.Visitor) {
 		if v.Level() >= feature.Gates {
 			state.VisitStrings(v, "epcs", &x.EPCs)
 		}
-		if v.Level() >= feature.LateReturns && state.VisitsRare(v, x.IsLate) {
+		if v.Level() >= feature.LateReturns && state.VisitsRare(v, x.IsLate || x.IfStocked) {
 			v.Bool("late", &x.IsLate)
+		}
+		if v.Level() >= feature.MinorUnits && state.VisitsRare(v, x.IfStocked) {
+			v.Bool("if_stocked", &x.IfStocked)
 		}
 	}
 }

@@ -140,6 +140,9 @@ func (o *Operator) moveGoods(c operators.Context, e *event.GoodsMoved) error {
 	if e.Kind != KindSale && e.Kind != KindReturn && e.Kind != KindVoid {
 		return operators.Rejectf(CodeKindUnknown, "goods moved by %q", e.Kind)
 	}
+	if e.IfStocked && len(o.shelves.listFew(c)) == 0 && o.shelves.many.Count(c) == 0 {
+		return nil
+	}
 	tx := o.beginTxn(c)
 	// A shipment may be reported and voided again under its number, so only its order can tell a repeated void.
 	if e.Kind != KindVoid && !tx.recordDocument(e.Kind, e.Document, strconv.FormatInt(e.Line, 10), e.Location) {

@@ -81,7 +81,7 @@ func (cn *canceller) applyCancel(p *intake.Parked) error {
 	if err := checkMatchedWorth(cn.limits(), given); err != nil {
 		return err
 	}
-	money.NoteCancellation(cn.level, &cn.rows, cancelled, changed)
+	money.NoteCancellation(cn.c, cn.Products, &cn.rows, cancelled, changed)
 	sum.emit()
 	released.emit()
 	return cn.notifier.notifyCustomer(p, "order.cancelled", changed)

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
@@ -134,12 +135,13 @@ func (ed *editor) listEdits(p *intake.Parked) ([]lineEdit, error) {
 	}
 	wanted := trade.ListResolved(nil, p.Lines)
 	if ed.level >= feature.Bundles {
-		resolved, err := event.ResolveLines(ed.c, ed.Products, p.Lines)
+		resolved, err := event.ResolveLines(ed.c, ed.Products, p.Lines, ed.head.Currency)
 		if err != nil {
 			return nil, err
 		}
 		if resolved != nil {
 			wanted = resolved
+			money.ChooseProration(ed.level, &ed.rows, resolved)
 		}
 		if ed.head.ReadExtras().Bundles {
 			wanted = ed.matcher.keepRecipes(wanted, p.Lines)

@@ -108,6 +108,7 @@ func (im *importer) importPlacement(imported *event.OrderImported, known bool) e
 	// Without a source, a producer's order.placed is a duplicate unless it says edit or reopen.
 	im.head.Attempt, im.head.Extras = 1, &orderrow.Extras{Imported: orderrow.ImportedPast}
 	im.head.BeginOrder(&t, c.EventTime(), len(resolved))
+	money.ChooseProration(im.level, &im.rows, resolved)
 	sum, open := im.totals.newTotal(trade.OutcomeOrdered), importmark.IndexOpenLines(imported)
 	for i := range resolved {
 		r := &resolved[i]
@@ -157,7 +158,10 @@ func (im *importer) bookDocument(p *intake.Parked, known bool) error {
 	}
 	switch {
 	case p.WithoutOrder:
-		goods := trade.ListPositiveGoods(trade.ReadLoneRefund(im.level, p.Lines))
+		goods, err := im.listLoneGoods(p)
+		if err != nil {
+			return err
+		}
 		trade.EmitGoodsTotal(c, im.TotalsAdded, p.Currency, trade.OutcomeReturned, goods)
 		im.returnBooker.countReturn(c, p, p.Location, p.Channel, p.Currency, goods)
 		return nil
@@ -167,6 +171,15 @@ func (im *importer) bookDocument(p *intake.Parked, known bool) error {
 		return operators.Rejectf(importmark.CodeImportConflict, "order %s is being decided; import the row again", c.Key())
 	}
 	return im.applyPastDocument(p)
+}
+
+// listLoneGoods returns the lines of a past return without a known sale.
+func (im *importer) listLoneGoods(p *intake.Parked) ([]trade.GoodsLine, error) {
+	lines := trade.ReadLoneRefund(im.level, p.Lines)
+	if im.level < feature.MinorUnits { // bundles were not taken apart
+		return trade.ListPositiveGoods(lines), nil
+	}
+	return trade.ListLoneGoods(im.c, im.Products, lines, p.Currency)
 }
 
 func (im *importer) applyPastDocument(p *intake.Parked) error {
@@ -213,7 +226,7 @@ func (im *importer) applyPastDocument(p *intake.Parked) error {
 	sum.emit()
 	switch {
 	case p.Kind == intake.KindCancelled:
-		money.NoteCancellation(im.level, &im.rows, changed, changed)
+		money.NoteCancellation(im.c, im.Products, &im.rows, changed, changed)
 		im.sales.countChange(worth)
 	case im.level >= feature.HistoryCounts:
 		im.sales.moveShipped(p, moved)

@@ -18,6 +18,8 @@ import (
 type matcher struct {
 	*call
 	documentLog *intake.DocumentLog
+
+	pieces []event.Line // of the return that was matched last; see [money.TakeBack]
 }
 
 // matchLines returns the order lines that an event names, or all, in row order, with the event's
@@ -85,7 +87,7 @@ func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []e
 
 // readSigns returns a copy of an event's lines in which only discounts are negative, and whether they must be found by SKU.
 func (m *matcher) readSigns(p *intake.Parked) (given []event.Line, bySKU bool) {
-	given = slices.Clone(p.Lines)
+	given, m.pieces = slices.Clone(p.Lines), nil
 	if p.Kind == intake.KindCancelled && trade.HasMinusSign(m.level, p.Lines) {
 		given, bySKU = trade.ReadRefund(p.Lines, orderrow.ListSold(&m.rows), false), true
 	}
@@ -94,7 +96,7 @@ func (m *matcher) readSigns(p *intake.Parked) (given []event.Line, bySKU bool) {
 		bySKU = true
 	}
 	if p.Kind == intake.KindReturned && m.level >= feature.SpreadDiscounts {
-		hasDropped := money.DropChanceNumbers(&m.rows, given)
+		hasDropped := money.DropChanceNumbers(m.level, &m.rows, given)
 		bySKU = bySKU || hasDropped
 		given = money.NumberBundles(&m.rows, given)
 	}
@@ -134,10 +136,15 @@ func (m *matcher) spreadLines(given []event.Line, kind string) (spread []event.L
 		bySKU = money.IndexReturnable(lines)
 	}
 	blender := money.Blender{Level: m.level, Rows: &m.rows}
+	m.pieces = nil
 	move := func(g *event.Line, to int, units int64) {
 		units = orderrow.TakeUnits(&g.Quantity, units)
 		if units > 0 {
 			price := g.UnitPrice
+			if isLikeReceipt && m.level >= feature.MinorUnits {
+				piece := event.Line{Line: lines[to].Line, SKU: g.SKU, Quantity: units, UnitPrice: price}
+				m.pieces = append(m.pieces, piece)
+			}
 			if isLikeReceipt {
 				price = blender.BlendPrice(found[to], units, price)
 			}

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -114,6 +115,9 @@ func (nt *notifier) notifyBuyer(lost []event.Line) {
 			e.Failed = append(e.Failed, one)
 		}
 	}
+	if spread := nt.loadBrandSpread(); spread != nil {
+		e.Lines = spread.ReplaceDiscounts(nt.c, nt.Products, e.Lines)
+	}
 	nt.BuyerNotified.Emit(nt.c, buyer, e)
 }
 
@@ -128,6 +132,9 @@ const (
 func (nt *notifier) newPurchase(b *Buyer, who []event.Identifier) *event.ActivityRecorded {
 	h := &nt.head
 	if len(b.Customer) == 0 || len(who) > maxDirectIdentifiers || h.Lines > maxDirectItems || h.Placed == 0 || b.ID == "" {
+		return nil
+	}
+	if h.Extras != nil && nt.loadBrandSpread() != nil {
 		return nil
 	}
 	msg := nt.purchases.New()
@@ -161,6 +168,9 @@ func (nt *notifier) notifyCustomer(p *intake.Parked, kind string, changed []even
 	if !nt.head.Known {
 		return nil
 	}
+	if nt.head.Extras != nil && kind != event.FactShipped {
+		changed = money.DropDiscounts(&nt.head, changed)
+	}
 	rest := *p
 	rest.Kind, rest.Lines = intake.KindNotice+kind, changed
 	if len(changed) <= maxInlineNotices {
@@ -185,19 +195,19 @@ const factPlaced = "order.placed"
 func (nt *notifier) notifyRefund(p *intake.Parked, goods []trade.RefundLine) {
 	notice := *p
 	notice.Kind, notice.Lines = intake.KindNotice+"return.received", nil
-	var amounts []state.Decimal
+	var items []event.FactItem
 	for _, g := range goods {
 		if !g.IsEmpty() {
 			notice.Lines = append(notice.Lines, event.Line{Line: g.Line, SKU: g.SKU, Quantity: g.CountUndone()})
-			amounts = append(amounts, g.Amount)
+			items = append(items, trade.NewRefundItem(nt.level, &g, nt.Products.Get(nt.c, g.SKU)))
 		}
 	}
-	nt.emitFacts(&notice, amounts...)
+	nt.emitFacts(&notice, items...)
 }
 
 // emitFacts sends the lines' facts to the buyer, or to the order's case if only that can know them.
-// If there are amounts, they replace those of the lines.
-func (nt *notifier) emitFacts(p *intake.Parked, amounts ...state.Decimal) {
+// If there are items, they replace those of the lines.
+func (nt *notifier) emitFacts(p *intake.Parked, items ...event.FactItem) {
 	if !nt.head.Known || nt.hasOutlivedBuyer(p.Time) {
 		return
 	}
@@ -220,13 +230,13 @@ func (nt *notifier) emitFacts(p *intake.Parked, amounts ...state.Decimal) {
 		}
 		if !f.IsJoined() {
 			f.ID += operators.RowKey(strconv.FormatInt(lines[0].Line, 10))
-			amount := event.LineAmount(&lines[0])
-			if amounts != nil {
-				amount = amounts[len(p.Lines)-len(lines)]
+			if items != nil {
+				f.NarrowTo(items[len(p.Lines)-len(lines)])
+			} else {
+				f.NarrowTo(nt.itemOf(&lines[0]))
 			}
-			f.NarrowTo(nt.itemAt(&lines[0], amount))
 		}
-		if f.IsJoined() || lines[0].Quantity != 0 || amounts != nil {
+		if f.IsJoined() || lines[0].Quantity != 0 || items != nil {
 			out.Emit(nt.c, to, e)
 		}
 		lines = lines[f.CountLines():]
@@ -257,10 +267,7 @@ func (nt *notifier) joinLines(f *event.Fact, lines []event.Line) {
 }
 
 func (nt *notifier) itemOf(l *event.Line) event.FactItem {
-	return nt.itemAt(l, event.LineAmount(l))
-}
-
-func (nt *notifier) itemAt(l *event.Line, amount state.Decimal) event.FactItem {
+	amount := event.LineAmount(l)
 	return event.NewFactItem(l.SKU, event.WholeUnits(l.Quantity, l.Decimals), amount, nt.Products.Get(nt.c, l.SKU))
 }
 

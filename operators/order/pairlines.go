@@ -114,6 +114,8 @@ func (m *matcher) keepRecipes(wanted []event.ResolvedLine, sent []event.Line) []
 		wanted = slices.DeleteFunc(wanted, func(w event.ResolvedLine) bool {
 			return w.Line.Line == g.Line || w.Bundle != nil && w.Bundle.Line == g.Line
 		})
+		hasShipped := slices.ContainsFunc(recipe, func(l *orderrow.Line) bool { return l.Shipped > 0 })
+		recipe = orderrow.RepriceRecipe(&m.rows, recipe, g.UnitPrice, !hasShipped)
 		var whole state.Decimal
 		if g.UnitPrice != recipe[0].Bundle.UnitPrice { // or else rounding could change the prices of its parts
 			whole = orderrow.PriceRecipe(m.level, recipe)

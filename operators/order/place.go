@@ -4,6 +4,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
@@ -91,7 +92,7 @@ func (pc *placer) checkOrder(t *terms.Terms) (resolved []event.ResolvedLine, err
 	if err != nil {
 		return nil, err
 	}
-	return event.ResolveLines(pc.c, pc.Products, t.Lines)
+	return event.ResolveLines(pc.c, pc.Products, t.Lines, t.Currency)
 }
 
 // CodeServiceUnknown refuses an order that names a delivery service which is not described.
@@ -152,6 +153,7 @@ func (pc *placer) addLines(lines []event.Line, resolved []event.ResolvedLine) {
 
 // addResolved records the lines of a new order that has bundles or lines without stock.
 func (pc *placer) addResolved(lines []event.ResolvedLine, sum *total) {
+	money.ChooseProration(pc.level, &pc.rows, lines)
 	for i := range lines {
 		l := new(orderrow.NewLine(&lines[i].Line))
 		pc.head.MarkLine(l, &lines[i])

@@ -124,7 +124,7 @@ func (rb *returnBooker) bookAnswer(c operators.Context, e *till.ReturnMatched) e
 	switch {
 	case len(e.Goods) > 0:
 		p.Currency = e.Currency
-		return rb.bookReturn(c, p, origin, e.Goods, e.Sold)
+		return rb.bookReturn(c, p, origin, cmp.Or(e.Channel, p.Channel), e.Goods, e.Sold)
 	case e.Sold != 0: // only the time of the receipt is left, so it is not on its way
 		return rb.returnWithoutOrder(c, p, origin, trade.ReadLoneRefund(c.Level(), p.Lines), e.Sold)
 	}
@@ -138,20 +138,16 @@ func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *intake.Parked
 			return err
 		}
 	}
-	resolved, err := event.ResolveLines(c, rb.Products, lines)
+	goods, err := trade.ListLoneGoods(c, rb.Products, lines, p.Currency)
 	if err != nil {
 		return err
 	}
-	goods := make([]trade.GoodsLine, 0, len(p.Lines))
-	for _, l := range trade.ListResolved(resolved, lines) {
-		goods = append(goods, trade.NewGoodsLine(l))
-	}
-	return rb.bookReturn(c, p, origin, goods, sold)
+	return rb.bookReturn(c, p, origin, p.Channel, goods, sold)
 }
 
 // bookReturn moves the goods of a return that no order knows of, unless it is a repeat. If it names no sale,
 // sold is 0 and its origin is its own location.
-func (rb *returnBooker) bookReturn(c operators.Context, p *intake.Parked, origin string, goods []trade.GoodsLine, sold state.Time) error {
+func (rb *returnBooker) bookReturn(c operators.Context, p *intake.Parked, origin, channel string, goods []trade.GoodsLine, sold state.Time) error {
 	row, used := rb.documentLog.FindReturn(c, p)
 	if used {
 		return operators.ErrDuplicate
@@ -172,7 +168,7 @@ func (rb *returnBooker) bookReturn(c operators.Context, p *intake.Parked, origin
 		rest = rest[n:]
 	}
 	trade.EmitGoodsTotal(c, rb.TotalsAdded, p.Currency, trade.OutcomeReturned, goods)
-	rb.countReturn(c, p, origin, p.Channel, p.Currency, goods)
+	rb.countReturn(c, p, origin, channel, p.Currency, goods)
 	return nil
 }
 
@@ -234,7 +230,7 @@ func (rt *orderReturns) bookRefund(p *intake.Parked, lines []orderrow.Line, give
 	if rt.level < feature.SpreadDiscounts {
 		return rt.bookLegacyRefund(p, lines, given, listed, isLive)
 	}
-	refund := money.TakeBack(rt.level, &rt.rows, lines, given, deductions, p.Currency)
+	refund := money.TakeBack(rt.level, &rt.rows, lines, given, rt.matcher.pieces, deductions, p.Currency)
 	goods := trade.ListGoods(refund)
 	trade.EmitGoodsTotal(rt.c, rt.totals.TotalsAdded, rt.head.Currency, trade.OutcomeReturned, goods)
 	if isLive {
@@ -280,5 +276,5 @@ func (rb *returnBooker) countReturn(c operators.Context, p *intake.Parked, origi
 	w := &operators.Scratch[Order](c).reporter.counter.Writer
 	w.Ports = rb.Reports // no order may have been opened yet
 	sale := journal.Sale{Origin: origin, Channel: channel, IsCounted: policy.CountsSales(c, rb.Policies)}
-	w.CountReturn(c, &s, sale, cmp.Or(p.Time, c.EventTime()), trade.ListItems(goods))
+	w.CountReturn(c, &s, sale, cmp.Or(p.Time, c.EventTime()), trade.ListReturnedItems(c.Level(), goods))
 }

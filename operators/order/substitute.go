@@ -38,7 +38,7 @@ func (sh *shipping) shipSubstitutes(s *shipment, changed []event.Line) ([]event.
 		if err := event.CheckLines(sent, 0); err != nil {
 			return nil, err
 		}
-		if resolved, err := event.ResolveLines(sh.c, sh.Products, sent); err != nil || resolved != nil || sub.SKU == sub.Replaces {
+		if resolved, err := event.ResolveLines(sh.c, sh.Products, sent, ""); err != nil || resolved != nil || sub.SKU == sub.Replaces {
 			return nil, cmp.Or(err, operators.Rejectf(CodeSubstituteInvalid,
 				"substitute %s is not allowed: a substitute can't be a bundle, a non-stock "+
 					"product or the SKU that it replaces", sub.SKU))

@@ -2,7 +2,6 @@ package retail_test
 
 import (
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -17,24 +16,65 @@ import (
 type countedBasket struct {
 	rand  *rand.Rand
 	goods []*countedGoods
-	promo float64 // the discount on all goods
+	promo state.Decimal // the discount on all goods
 
-	paid, refunded float64
-	due, taken     float64 // of the discounts: the shares of what has come back, and what returns have taken
+	paid, refunded state.Decimal
+	due, taken     state.Decimal // of the discounts: the shares of what has come back, and what returns have taken
 }
 
+// countedGoods is a sold line. A set is sold as the lines of its cups and its pot.
 type countedGoods struct {
-	sku          string
-	units, left  int
-	price, share float64 // of all its units
+	sku         string
+	units, left int64
+	parts       []*countedPart
 }
 
-func toDecimal(amount float64) state.Decimal {
-	return state.Decimal(math.Round(amount * float64(state.One)))
+type countedPart struct {
+	price, paid state.Decimal // of all its units
 }
 
-func (b *countedBasket) drawAmount(most float64) float64 {
-	return float64(1+b.rand.IntN(int(most*100))) / 100
+const fen = state.One / 100
+
+// prorate rounds a part of an amount down to a cent, unless the part is the whole.
+func prorate[N ~int64](amount state.Decimal, part, whole N) state.Decimal {
+	if part == whole {
+		return amount
+	}
+	return amount * state.Decimal(part) / state.Decimal(whole) / fen * fen
+}
+
+func sumCounted(parts []*countedPart) (sum state.Decimal) {
+	for _, p := range parts {
+		sum += p.paid
+	}
+	return sum
+}
+
+func deductDiscount(discount state.Decimal, parts []*countedPart) {
+	whole, before := sumCounted(parts), state.Decimal(0)
+	for _, p := range parts {
+		after := before + p.paid
+		p.paid -= prorate(discount, after, whole) - prorate(discount, before, whole)
+		before = after
+	}
+}
+
+// priceFirst returns the price of the first units of the goods, and what was paid for them.
+func (g *countedGoods) priceFirst(units int64) (price, paid state.Decimal) {
+	for _, p := range g.parts {
+		own := p.price * state.Decimal(units) / state.Decimal(g.units)
+		price += own
+		if p.paid == p.price {
+			paid += own
+		} else {
+			paid += prorate(p.paid, units, g.units)
+		}
+	}
+	return price, paid
+}
+
+func (b *countedBasket) drawAmount(most state.Decimal) state.Decimal {
+	return fen * state.Decimal(1+b.rand.Int64N(int64(most/fen)))
 }
 
 func (b *countedBasket) drawPurchase() (step string) {
@@ -45,43 +85,51 @@ func (b *countedBasket) drawPurchase() (step string) {
 		skus = append(skus, "fee")
 	}
 	step = "buy"
+	var all []*countedPart
 	for _, sku := range skus {
-		price, units, scale := 1+b.drawAmount(200), 1+b.rand.IntN(5), 1.0
+		price, units, scale := state.One+b.drawAmount(200*state.One), 1+b.rand.Int64N(5), state.Decimal(1)
 		if sku == "tea" {
-			units, scale = 100+b.rand.IntN(3000), 1000
+			units, scale = 100+b.rand.Int64N(3000), 1000
 		}
-		g := &countedGoods{sku: sku, units: units, left: units, price: price * float64(units) / scale}
-		step += fmt.Sprintf(" %s*%d@%.2f", sku, units, price)
+		g, prices := &countedGoods{sku: sku, units: units, left: units}, []state.Decimal{price}
+		if sku == "set" { // two cups, and a pot that takes the odd cents
+			cups := 2 * prorate(price, int64(1), 3)
+			prices = []state.Decimal{cups, price - cups}
+		}
+		for _, one := range prices {
+			amount := one * state.Decimal(units) / scale
+			g.parts = append(g.parts, &countedPart{price: amount, paid: amount})
+		}
+		step += fmt.Sprintf(" %s*%d@%s", sku, units, price)
 		if b.rand.IntN(3) == 0 {
-			g.share = b.drawAmount(g.price / 2)
-			step += fmt.Sprintf(" %s@-%.2f", sku, g.share)
+			own := b.drawAmount(sumCounted(g.parts) / 2)
+			deductDiscount(own, g.parts)
+			step += fmt.Sprintf(" %s@-%s", sku, own)
 		}
-		b.goods = append(b.goods, g)
-		b.paid += g.price - g.share
+		b.goods, all = append(b.goods, g), append(all, g.parts...)
 	}
 	if b.rand.IntN(5) > 0 {
-		b.promo = b.drawAmount(b.paid)
-		step += fmt.Sprintf(" promo@-%.2f", b.promo)
+		b.promo = b.drawAmount(sumCounted(all))
+		deductDiscount(b.promo, all)
+		step += fmt.Sprintf(" promo@-%s", b.promo)
 	}
-	for _, g := range b.goods {
-		g.share += b.promo * (g.price - g.share) / b.paid
-	}
-	b.paid -= b.promo
+	b.paid = sumCounted(all)
 	return step
 }
 
 // drawReturn takes some of the goods that are left, and may name the promotion, once.
 func (b *countedBasket) drawReturn() (step string) {
-	var shares float64
+	var shares state.Decimal
 	for _, g := range b.goods {
 		if b.rand.IntN(2) == 0 {
 			continue
 		}
-		units := min(g.left, 1+b.rand.IntN(g.units))
-		part := float64(units) / float64(g.units)
+		units := min(g.left, 1+b.rand.Int64N(g.units))
+		priceBefore, paidBefore := g.priceFirst(g.units - g.left)
 		g.left -= units
-		b.refunded += g.price * part
-		shares += g.share * part
+		price, paid := g.priceFirst(g.units - g.left)
+		b.refunded += price - priceBefore
+		shares += price - priceBefore - (paid - paidBefore)
 		if g.sku == "set" && b.rand.IntN(2) == 0 && units == g.units {
 			step += fmt.Sprintf(" cup*%d pot*%d", 2*units, units)
 		} else {
@@ -92,7 +140,7 @@ func (b *countedBasket) drawReturn() (step string) {
 	b.due += shares
 	taken := max(b.taken, b.due)
 	if b.promo > shares && b.rand.IntN(6) == 0 {
-		step += fmt.Sprintf(" promo@-%.2f", b.promo)
+		step += fmt.Sprintf(" promo@-%s", b.promo)
 		taken, b.promo = max(taken, b.promo), 0
 	}
 	b.refunded -= taken - b.taken
@@ -115,9 +163,9 @@ func TestOrdersAndReceiptsCountTheSameMoney(t *testing.T) {
 				t.Log(step)
 				order.tellStep(step)
 				receipt.tellStep(step)
-				want := expectSums(toDecimal(b.paid), toDecimal(b.refunded))
+				want := expectSums(b.paid, b.refunded)
 				for _, g := range b.goods {
-					want[event.StatisticSales+" of "+g.sku] = toDecimal(g.price - g.share)
+					want[event.StatisticSales+" of "+g.sku] = sumCounted(g.parts)
 				}
 				order.wantSums(step, want)
 				ofReceipt := receipt.wantSums(step, want)

@@ -40,12 +40,19 @@ func TestCreditNoteForWhatWasNotSoldIsRefused(t *testing.T) {
 	}
 }
 
-func TestOrdersOwnNumbersNameItsDiscountAndParts(t *testing.T) {
+func TestLineNumbersMeanTheSameInOrdersAndReceipts(t *testing.T) {
 	for steps, returned := range map[string]state.Decimal{
-		"buy bag*2@50 bag@-10; return 1:bag 2:bag": 40,
-		"buy set@90 cup@50; return 1:cup":          30,
+		"buy bag*2@50 bag@-10; return 1:bag 2:bag":         90,
+		"buy bag*2@50 bag@-10; return 1:bag 2:bag@-10":     40,
+		"buy set@90 cup@50; return 1:cup":                  50,
+		"buy set@90 cup@50; return 1:cup; return set":      140,
+		"buy set@90 cup@50; return 1:cup*2 3:pot":          90,
+		"buy set@90 cup@50; return 1:cup@30; return 9:cup": 80,
+		"buy set@90 set@30; return 2:cup":                  10,
 	} {
-		tellSteps(t, true, steps).wantSums(steps, moneySums{"returned": returned * state.One})
+		for _, isOrder := range []bool{true, false} {
+			tellSteps(t, isOrder, steps).wantSums(steps, moneySums{"returned": returned * state.One})
+		}
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 type moneyShop struct {
 	*regularsShop
 	isOrder   bool
+	currency  string
 	opened    state.Time
 	behaviour state.Decimal // Ann's, before the purchase
 	documents int
@@ -34,7 +35,7 @@ func openMoneyShop(t *testing.T, level uint64, groups int, isOrder bool) *moneyS
 		t.Fatal(err)
 	}
 	story.LetIdle()
-	s := &moneyShop{regularsShop: &regularsShop{Story: story, t: t}, isOrder: isOrder, opened: story.Now()}
+	s := &moneyShop{regularsShop: &regularsShop{Story: story, t: t}, isOrder: isOrder, currency: "CNY", opened: story.Now()}
 	for _, directive := range []string{
 		"location location=S1 kind=store channel=own_store takes_returns", "location location=kiosk kind=store",
 		"credit", "policy.published name=reports reports.count_sales",
@@ -90,7 +91,7 @@ func (s *moneyShop) expandStep(step string) string {
 }
 
 func (s *moneyShop) expandVerb(verb string) string {
-	const origin = " channel=own_store location=S1 staff=G1 " + annsCard
+	origin := " channel=own_store location=S1 staff=G1 currency=" + s.currency + " " + annsCard
 	document := fmt.Sprint(" document=D", s.documents)
 	buy, sale := "sell receipt=P", " receipt=P receipt_location=S1 receipt_day="+s.opened.String()[:10]
 	if s.isOrder {
@@ -104,7 +105,7 @@ func (s *moneyShop) expandVerb(verb string) string {
 		"ship":   "ship order=P location=S1" + document,
 		"void":   fmt.Sprint("shipment.voided order=P document=D", s.documents-1),
 		"cancel": "order.cancelled order=P" + document,
-		"return": "return location=S1" + sale + document,
+		"return": "return location=S1 currency=" + s.currency + sale + document,
 		"kiosk":  "return location=kiosk" + sale + document,
 	}[verb]
 }
@@ -124,7 +125,7 @@ func (s *moneyShop) readSums() moneySums {
 			case *statistics.Total:
 				add(strings.Replace(row.Outcome, "shipped", "sold", 1), row.Amount)
 			case *credit.DaySum:
-				if row.Currency == "CNY" {
+				if row.Currency == s.currency {
 					add("credit of "+key, row.Balance.Amount)
 				}
 			}
@@ -133,7 +134,7 @@ func (s *moneyShop) readSums() moneySums {
 			s.t.Fatal(err)
 		}
 	}
-	read("totals", "CNY")
+	read("totals", s.currency)
 	read("account", "sales")
 	read("account", "staff:G1")
 	for _, sum := range listDailySums(s.t, s.Rig) {
@@ -154,7 +155,7 @@ func expectSums(sold, returned state.Decimal) moneySums {
 		"credit of sales": sold - returned, "spent": sold - returned}
 }
 
-// wantSums allows a hundredth of a cent, since shares are rounded to millionths.
+// wantSums allows a hundredth of a cent, since customer value is rounded.
 func (s *moneyShop) wantSums(after string, want moneySums) moneySums {
 	s.t.Helper()
 	got := s.readSums()

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/operators/order/till"
 	"anabranch.dev/state"
 )
 
@@ -264,7 +265,7 @@ func TestReturnThatBreaksARuleIsBooked(t *testing.T) {
 func TestCreditNoteWithoutTheLinesOfItsReceipt(t *testing.T) {
 	s := tellSteps(t, false, "return hat@-100 promo@10")
 	s.wantSums("an unknown receipt", moneySums{"returned": 90 * state.One})
-	s.tellStep("return promo@-10")
+	s.wantRefusal("return promo@-10", till.CodeReceiptUnknown)
 	s.wantOnHand("hat", "S1", 1)
 	s.wantOnHand("promo", "S1", 0)
 

@@ -57,7 +57,7 @@ func (a *importAPI) readProduct(ctx context.Context, sku string) (*event.Product
 // listPartSubjects names the stock that the row reserves through bundles.
 func (r *pastRow) listPartSubjects(findProduct func(sku string) *event.Product) (subjects []string) {
 	for _, l := range r.reserved {
-		parts, _ := event.ResolveLinesWith(findProduct, []event.Line{*l.line}) // the order itself refuses an invalid line
+		parts, _ := event.ResolveLinesWith(findProduct, []event.Line{*l.line}, "") // the order itself refuses an invalid line
 		for _, part := range parts {
 			if !part.WithoutStock {
 				subjects = append(subjects, operators.RowKey("inventory", part.SKU, l.location))

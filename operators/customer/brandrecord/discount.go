@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
@@ -57,7 +58,7 @@ func (k *Keeper) shareDiscounts(key, ownID string, lines []event.Fact) []event.F
 		}
 	}
 	p.Changed, p.Lines = c.LogTime(), slices.Clone(p.Lines)
-	goods, corrections := p.shareFact(lines)
+	goods, corrections := p.shareFact(c.Level(), lines)
 	k.purchases.Put(c, purchaseRow(key, name), &p)
 	if !isUndoing(f) && p.countBytes() >= maxPurchaseBytes {
 		k.countOverflow(&p, goods)
@@ -70,13 +71,20 @@ func (k *Keeper) shareDiscounts(key, ownID string, lines []event.Fact) []event.F
 
 // shareFact adds a fact's lines. It returns the goods among them at what was paid for them, and a correction for
 // each brand whose amount changes by more or less than those.
-func (p *Purchase) shareFact(lines []event.Fact) (goods, corrections []event.Fact) {
+func (p *Purchase) shareFact(level uint8, lines []event.Fact) (goods, corrections []event.Fact) {
 	f, sign, apply := lines[0], state.Decimal(1), p.applyPurchase
 	if isUndoing(&f) {
 		sign, apply = -1, p.applyRefund
 	}
 	changes := map[string]state.Decimal{}
 	p.addPaid(changes, -sign)
+	if level >= feature.MinorUnits && slices.ContainsFunc(lines, p.showsBrands) {
+		changes[""] -= sign * p.Discount
+		p.IsByBrand, p.Discount = true, 0
+	}
+	if p.IsByBrand {
+		lines = takeDiscounts(lines, changes)
+	}
 	goods = apply(lines, changes)
 	p.addPaid(changes, sign)
 	for _, brand := range slices.Sorted(maps.Keys(changes)) {
@@ -86,6 +94,27 @@ func (p *Purchase) shareFact(lines []event.Fact) (goods, corrections []event.Fac
 		}
 	}
 	return goods, corrections
+}
+
+// showsBrands reports whether a line shows that its order names the brands of its discounts. The line either has a
+// brand, or cancels a discount that the goods' amounts already include.
+func (p *Purchase) showsBrands(line event.Fact) bool {
+	if line.Amount >= 0 || line.Kind == "return.received" {
+		return false
+	}
+	return line.Brand != "" || line.Kind == "order.cancelled" && p.Discount == 0 && len(p.Lines) > 0
+}
+
+// takeDiscounts adds each discount to the change of its brand, and returns the other lines.
+func takeDiscounts(lines []event.Fact, changes map[string]state.Decimal) (goods []event.Fact) {
+	for _, l := range lines {
+		if l.Amount < 0 {
+			changes[l.Brand] += l.Amount
+		} else {
+			goods = append(goods, l)
+		}
+	}
+	return goods
 }
 
 // deleteExpired deletes more of an identifier's old purchases than its caller adds.
@@ -136,7 +165,7 @@ func (p *Purchase) applyRefund(lines []event.Fact, changes map[string]state.Deci
 				charge = max(0, -l.Amount-max(0, p.Discount))
 			}
 			p.Discount += l.Amount + charge
-			changes[""] -= charge
+			changes[l.Brand] -= charge
 			continue
 		}
 		if amount, known := p.removeGoods(&l); known {

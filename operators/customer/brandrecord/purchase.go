@@ -13,6 +13,9 @@ import (
 // come in parts, and refunds line by line. Cancelled goods have their full price, and their share follows as a discount
 // that is taken back, whereas returned goods have what was paid back. So a purchase adds up all its facts, and spreads
 // what is left of the discounts over the goods that are left. The brands' amounts always add up to those of the facts.
+//
+// From feature.MinorUnits on, a purchase with several brands needs no such estimate. Its goods have the amounts paid,
+// and each later change of a discount names its brand.
 type Purchase struct {
 	Identifier   string         `v:"identifier"` // its key
 	Name         string         `v:"name"`       // see [namePurchase]
@@ -20,6 +23,9 @@ type Purchase struct {
 	Lines        []PurchaseLine `v:"lines"`
 	Discount     state.Decimal  `v:"discount"`      // not taken back yet; below 0 only while a fact is on its way
 	LastRefunded int64          `v:"last_refunded"` // position in Lines, from 1
+
+	// IsByBrand says that each discount counts for the brand that its fact names, which may be the empty brand.
+	IsByBrand bool `v:"by_brand" since:"feature.MinorUnits" rare:"true"`
 }
 
 // PurchaseLine is the goods of one SKU and price. Without an SKU, it is those of a brand that had no room.

@@ -94,12 +94,21 @@ func (x *Purchase) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Identifier).String(x.Name).Int(int64(x.Changed)).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
 			Int(int64(x.Discount)).Int(x.LastRefunded))
+		if e.Level() >= feature.MinorUnits && (x.IsByBrand) {
+			e.End(e.Fields(1).Bool(x.IsByBrand))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Identifier).String(&x.Name).Int((*int64)(&x.Changed))
 		state.VisitStructs(v, "lines", &x.Lines)
 		d.Fields(2).Int((*int64)(&x.Discount)).Int(&x.LastRefunded)
+		if d.Level() >= feature.MinorUnits && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsByBrand)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(42+len(x.Identifier)+len(x.Name)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+		if b.Level() >= feature.MinorUnits && (x.IsByBrand) {
+			b.Add(1)
+		}
 	} else {
 		v.String("identifier", &x.Identifier)
 		v.String("name", &x.Name)
@@ -107,6 +116,9 @@ func (x *Purchase) Visit(v state.Visitor) {
 		state.VisitStructs(v, "lines", &x.Lines)
 		v.Decimal("discount", &x.Discount)
 		v.Int("last_refunded", &x.LastRefunded)
+		if v.Level() >= feature.MinorUnits && state.VisitsRare(v, x.IsByBrand) {
+			v.Bool("by_brand", &x.IsByBrand)
+		}
 	}
 }
 

@@ -126,7 +126,7 @@ func (p *PartialProfile) addItem(f *event.Fact, item *event.FactItem, d engageme
 	amount := min(state.Decimal(saturatingAbs(int64(item.Amount))), maxAmount)
 	spent := state.Decimal(0)
 	switch {
-	case item.Amount <= 0 && isDiscount(f, item, d):
+	case item.Amount <= 0 && isDiscount(f, item, d, level):
 		p.addDiscount(f, d, amount, level)
 		return
 	case d == bought:
@@ -158,8 +158,12 @@ func (p *PartialProfile) addItem(f *event.Fact, item *event.FactItem, d engageme
 func IsRefund(f *event.Fact) bool { return f.Kind == "return.received" || f.Kind == "order.cancelled" }
 
 // isDiscount also knows a discount whose amount waits for an exchange rate, by its having no goods.
-func isDiscount(f *event.Fact, item *event.FactItem, d engagement) bool {
-	return item.Amount < 0 || (d == bought || IsRefund(f)) && f.Currency != "" && *item == event.FactItem{}
+func isDiscount(f *event.Fact, item *event.FactItem, d engagement, level uint8) bool {
+	var empty event.FactItem
+	if level >= feature.MinorUnits { // a discount may have a brand
+		empty.Brand = item.Brand
+	}
+	return item.Amount < 0 || (d == bought || IsRefund(f)) && f.Currency != "" && *item == empty
 }
 
 // addDiscount books a discount as a refund without units, and one that is taken back as spending, so that no

@@ -1,6 +1,7 @@
 package money
 
 import (
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
@@ -65,8 +66,8 @@ func (s *Spread) CountParcel(line, units, sign int64) (correction state.Decimal)
 // NoteCancellation remembers what a cancellation has said of the discounts, by naming them or by lower prices. That
 // counts instead of the shares of its goods. The lines have just been cancelled and booked at these prices:
 // all of them in the totals, and the bought ones with the buyer.
-func NoteCancellation(level uint8, rows *orderrow.Rows, all, bought []event.Line) {
-	s := Load(level, rows)
+func NoteCancellation(c operators.Context, products Products, rows *orderrow.Rows, all, bought []event.Line) {
+	s := Load(c.Level(), rows)
 	if s == nil {
 		return
 	}
@@ -85,6 +86,9 @@ func NoteCancellation(level uint8, rows *orderrow.Rows, all, bought []event.Line
 	for _, g := range bought {
 		_, below := s.compareCancelled(g)
 		s.row.Spent += below
+		if below > 0 {
+			s.lowerBrandDiscount(c, products, g.SKU, below)
+		}
 	}
 	if left, _ := s.ordered.SumShares(); stated > 0 {
 		s.row.Waived += max(0, shares-stated)

@@ -6,4 +6,5 @@
 // [trade.Basket], which receipts use too. The package sends nothing, and an order without a discount stores nothing for it.
 //
 // Start at [Load]. corrections.go has what the order's bookings lack. naming.go reads a return, and refund.go prices it.
+// brands.go tells the buyer's history which brands have the discounts.
 package money

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
@@ -12,10 +13,15 @@ import (
 
 // DropChanceNumbers clears the numbers by which returned goods would be taken for the discount that has their SKU,
 // and reports whether there were any. A return often numbers its own lines. So a line without a price is that
-// discount only if all the goods that are out stand beside it. Some are enough if the return has the order's numbers.
-func DropChanceNumbers(rows *orderrow.Rows, given []event.Line) (hasDropped bool) {
+// discount only if all the goods that are out stand beside it. Below feature.MinorUnits, some are enough if the
+// return has the order's numbers.
+// From that level on, it also clears numbers that select a bundle's component by chance.
+func DropChanceNumbers(level uint8, rows *orderrow.Rows, given []event.Line) (hasDropped bool) {
+	if level >= feature.MinorUnits && rows.Head.ReadExtras().Bundles {
+		hasDropped = dropComponentNumbers(rows, given)
+	}
 	if !rows.Head.ReadExtras().WithoutStock {
-		return false
+		return hasDropped
 	}
 	sent, out := trade.SumBySKU(given), map[string]int64{}
 	for _, l := range rows.ListLines(nil) {
@@ -28,7 +34,7 @@ func DropChanceNumbers(rows *orderrow.Rows, given []event.Line) (hasDropped bool
 			sent[g.SKU] -= g.Quantity
 		}
 	}
-	hasOwnNumbers := slices.ContainsFunc(given, func(g event.Line) bool {
+	hasOwnNumbers := level >= feature.MinorUnits || slices.ContainsFunc(given, func(g event.Line) bool {
 		l, _ := rows.ReadLine(g.Line)
 		return l.SKU != g.SKU && l.DescribeSent().SKU != g.SKU
 	})
@@ -38,6 +44,21 @@ func DropChanceNumbers(rows *orderrow.Rows, given []event.Line) (hasDropped bool
 		beside := sent[g.SKU] - g.Quantity
 		meansGoods := beside < out[g.SKU] && (beside == 0 || hasOwnNumbers)
 		if hasDiscountsNumber && g.UnitPrice == 0 && meansGoods {
+			given[i].Line, hasDropped = 0, true
+		}
+	}
+	return hasDropped
+}
+
+func dropComponentNumbers(rows *orderrow.Rows, given []event.Line) (hasDropped bool) {
+	var basket trade.Basket
+	for _, l := range rows.ListLines(nil) {
+		item := newItem(l)
+		item.Sold = l.Shipped
+		basket = append(basket, item)
+	}
+	for i, isSelected := range basket.FindComponents(given) {
+		if l, _ := rows.ReadLine(given[i].Line); l.Bundle != nil && l.SKU == given[i].SKU && !isSelected {
 			given[i].Line, hasDropped = 0, true
 		}
 	}

@@ -13,9 +13,17 @@ import (
 
 // TakeBack notes units of an order's lines as returned, and says what is paid back for each. given has the
 // return's version of each line, with a price of 0 if it states none. What is kept for its deductions follows those lines.
-func TakeBack(level uint8, rows *orderrow.Rows, lines []orderrow.Line, given, deductions []event.Line, currency string) []trade.RefundLine {
+//
+// If the return lists an order line at several prices, given has their average, and pieces has the units at each price.
+func TakeBack(
+	level uint8, rows *orderrow.Rows, lines []orderrow.Line, given, pieces, deductions []event.Line, currency string,
+) []trade.RefundLine {
+	byLine := map[int64][]event.Line{}
+	for _, piece := range pieces {
+		byLine[piece.Line] = append(byLine[piece.Line], piece)
+	}
 	isPriced := cmp.Or(currency, rows.Head.Currency) == rows.Head.Currency // prices in another currency are not used
-	goods, unrefunded := priceRefund(Load(level, rows), rows, lines, given, deductions, isPriced)
+	goods, unrefunded := priceRefund(Load(level, rows), rows, lines, given, byLine, deductions, isPriced)
 	storeReturned(rows, lines, given, unrefunded)
 	return goods
 }
@@ -42,16 +50,18 @@ func newGoodsLine(l *orderrow.Line, given event.Line) trade.GoodsLine {
 }
 
 // priceRefund also returns by how much less than the ordered prices the credit falls. s is nil without a discount.
-func priceRefund(s *Spread, rows *orderrow.Rows, lines []orderrow.Line, given, deductions []event.Line, isPriced bool) (_ []trade.RefundLine, unrefunded state.Decimal) {
-	back := make([]trade.RefundLine, len(lines))
+func priceRefund(
+	s *Spread, rows *orderrow.Rows, lines []orderrow.Line, given []event.Line, pieces map[int64][]event.Line,
+	deductions []event.Line, isPriced bool,
+) (_ []trade.RefundLine, unrefunded state.Decimal) {
+	back := make([]trade.RefundLine, 0, len(lines))
 	for i, g := range given {
-		l := &lines[i]
-		if isDiscount(l) { // it is no goods, whatever its sign
-			g.UnitPrice = min(g.UnitPrice, -g.UnitPrice)
+		l, stated := &lines[i], given[i:i+1]
+		if len(pieces[g.Line]) > 1 {
+			stated = pieces[g.Line]
 		}
-		back[i] = trade.RefundLine{GoodsLine: newGoodsLine(l, g), IsPriced: g.UnitPrice != 0}
-		if !isPriced {
-			back[i].Amount, back[i].IsPriced = 0, false
+		for _, piece := range stated {
+			back = append(back, newRefundLine(l, i, piece, isPriced))
 		}
 		unrefunded += event.Amount(l.UnitPrice, l.Returned+countTaken(l, &g), l.Decimals) - event.Amount(l.UnitPrice, l.Returned, l.Decimals)
 	}
@@ -63,10 +73,26 @@ func priceRefund(s *Spread, rows *orderrow.Rows, lines []orderrow.Line, given, d
 	}
 	if s != nil && !planted.Is("money: a refund ignores the discount") {
 		unrefunded -= s.payBack(back)
+		back = s.sold.AssignReversed(back)
 	} else {
 		unrefunded -= payBackPlain(rows, lines, back)
 	}
+	if len(pieces) > 0 {
+		back = trade.MergeLines(back)
+	}
 	return back, unrefunded
+}
+
+// newRefundLine takes the position of the order's line among the returned lines.
+func newRefundLine(l *orderrow.Line, position int, g event.Line, isPriced bool) trade.RefundLine {
+	if isDiscount(l) { // it is no goods, whatever its sign
+		g.UnitPrice = min(g.UnitPrice, -g.UnitPrice)
+	}
+	back := trade.RefundLine{GoodsLine: newGoodsLine(l, g), Item: position, IsPriced: g.UnitPrice != 0}
+	if !isPriced {
+		back.Amount, back.IsPriced = 0, false
+	}
+	return back
 }
 
 // payBackPlain needs the order's other lines only to explain a price above that of a line.
@@ -74,8 +100,13 @@ func payBackPlain(rows *orderrow.Rows, lines []orderrow.Line, back []trade.Refun
 	basket := make(trade.Basket, len(lines))
 	isOverpaid := false
 	for i := range lines {
-		basket[i], back[i].Item = newItem(&lines[i]), i
-		isOverpaid = isOverpaid || back[i].Amount > event.Amount(lines[i].UnitPrice, back[i].Quantity, lines[i].Decimals)
+		basket[i] = newItem(&lines[i])
+	}
+	for _, g := range back {
+		if g.Line > 0 { // it is not a deduction
+			l := &lines[g.Item]
+			isOverpaid = isOverpaid || g.Amount > event.Amount(l.UnitPrice, g.Quantity, l.Decimals)
+		}
 	}
 	if isOverpaid {
 		for _, l := range rows.ListLines(nil) {

@@ -19,6 +19,7 @@ type Spread struct {
 	positions map[int64]int   // by line number
 	ordered   trade.Basket    // as if all units were sold
 	sold      trade.Basket    // with the discounts that are left
+	unit      state.Decimal   // see [trade.Item.Unit]
 
 	row               orderrow.Discounts // a copy; see [Spread.storeRow]
 	cancelled, failed state.Decimal      // the discounts that have lapsed with such units
@@ -41,12 +42,31 @@ func Load(level uint8, rows *orderrow.Rows) *Spread {
 		s.lines, s.ordered = append(s.lines, *l), append(s.ordered, newItem(l))
 		s.positions[l.Line] = i
 	}
+	if x.Proration != nil {
+		s.unit = event.MinorUnit(s.head.Currency)
+		for i := range s.ordered {
+			s.ordered[i].Unit = s.unit
+		}
+	}
 	if x.Discounts != nil {
 		s.row = *x.Discounts
 	}
 	s.ordered.SpreadDiscounts()
 	s.spreadRest(s.deductLapsed())
 	return s
+}
+
+// ChooseProration must be called before an order gets new lines. An order keeps the rule under which it got its first
+// discount, so that its goods are refunded as they were booked.
+func ChooseProration(level uint8, rows *orderrow.Rows, lines []event.ResolvedLine) {
+	x := rows.Head.ReadExtras()
+	addsDiscount := slices.ContainsFunc(lines, func(l event.ResolvedLine) bool { return l.UnitPrice < 0 })
+	if level < feature.MinorUnits || !addsDiscount || x.Proration != nil || x.Discounts != nil {
+		return
+	}
+	if !x.WithoutStock || !slices.ContainsFunc(rows.ListLines(nil), isDiscount) {
+		rows.Head.EditExtras().Proration = new(orderrow.Proration)
+	}
 }
 
 func isDiscount(l *orderrow.Line) bool { return l.UnitPrice < 0 }
@@ -56,7 +76,7 @@ func newItem(l *orderrow.Line) trade.Item {
 	line := event.Line{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity - l.Substituted, UnitPrice: l.UnitPrice, Decimals: l.Decimals}
 	item := trade.Item{Line: line, Sold: l.CountSold(), Returned: l.Returned}
 	if l.Bundle != nil {
-		item.Bundle = l.Bundle.SKU
+		item.Bundle, item.BundleLine = l.Bundle.SKU, l.Bundle.Line
 	}
 	return item
 }
@@ -102,7 +122,7 @@ func (s *Spread) spreadRest(rest state.Decimal) {
 			weights[i] = l.DiscountOf(0, l.Sold)
 		}
 	}
-	for i, share := range event.DivideAmount(rest, weights) {
+	for i, share := range trade.DivideInUnits(rest, weights, s.unit) {
 		remaining[i].Paid = remaining[i].PriceOf(0, remaining[i].Sold) - share
 	}
 	s.sold = remaining

@@ -1,6 +1,7 @@
 package orderrow
 
 import (
+	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -24,3 +25,24 @@ type Discounts struct {
 
 // maxDiscountsBytes bounds the encoded size of [Discounts].
 const maxDiscountsBytes = 128
+
+// Proration marks an order whose discounts are prorated in whole minor units. An order lacks it if it has never had
+// a discount, or if it got its first discount below feature.MinorUnits. Package money keeps it.
+type Proration struct {
+	// IsByBrand says that the buyer's history is told each brand's discount, because the order has had several brands.
+	// The history then gets no discount lines.
+	IsByBrand bool                `v:"by_brand"`
+	Total     state.Decimal       `v:"total"`  // the discount that the history has been told
+	Brands    []event.BrandAmount `v:"brands"` // their parts of Total, by name; the rest is the empty brand's
+}
+
+func (p *Proration) mostBytes() int {
+	if p == nil {
+		return 0
+	}
+	n := 48
+	for i := range p.Brands {
+		n += 16 + len(p.Brands[i].Brand)
+	}
+	return n
+}

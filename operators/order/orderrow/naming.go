@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -56,6 +57,34 @@ func PriceRecipe(level uint8, recipe []*Line) (whole state.Decimal) {
 	return whole
 }
 
+// RepriceRecipe returns copies of a bundle's parts with prices in whole minor units that add up to another price. With
+// maySplit, the unit that takes the remainder may become a further part. If there are no such prices, it returns the
+// recipe itself.
+func RepriceRecipe(rows *Rows, recipe []*Line, price state.Decimal, maySplit bool) []*Line {
+	if rows.level < feature.MinorUnits || len(recipe) == 0 || price == 0 || price == recipe[0].Bundle.UnitPrice {
+		return recipe
+	}
+	components := make([]event.Line, len(recipe))
+	for i, l := range recipe {
+		if l.Bundle.UnitPrice != recipe[0].Bundle.UnitPrice {
+			return recipe
+		}
+		components[i] = event.Line{Line: int64(i), Quantity: l.Bundle.Each, UnitPrice: l.UnitPrice}
+	}
+	components = trade.RepriceBundle(components, price, event.MinorUnit(rows.Head.Currency))
+	if components == nil || len(components) > len(recipe) && !maySplit {
+		return recipe
+	}
+	priced := make([]*Line, len(components))
+	for i, component := range components {
+		l := *recipe[component.Line]
+		l.UnitPrice = component.UnitPrice
+		l.Bundle = &event.Bundle{Line: l.Bundle.Line, SKU: l.Bundle.SKU, UnitPrice: price, Each: component.Quantity}
+		priced[i] = &l
+	}
+	return priced
+}
+
 // ExpandBundles replaces the bundles that an event names by their parts, as they were when the order was placed.
 func ExpandBundles(level uint8, rows *Rows, given []event.Line, kind string) (expanded []event.Line) {
 	parts := ListParts(rows)
@@ -68,6 +97,7 @@ func ExpandBundles(level uint8, rows *Rows, given []event.Line, kind string) (ex
 		if len(recipe) == 0 {
 			expanded = append(expanded, g)
 		}
+		recipe = RepriceRecipe(rows, recipe, g.UnitPrice, kind == intake.KindReturned)
 		whole := PriceRecipe(level, recipe)
 		for _, l := range recipe {
 			expanded = append(expanded, event.Line{Line: l.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.ShareOf(level, whole, g.UnitPrice)})

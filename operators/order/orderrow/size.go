@@ -91,6 +91,7 @@ func (h *Head) MostBytes() int {
 		if x.Discounts != nil {
 			n += maxDiscountsBytes
 		}
+		n += x.Proration.mostBytes()
 	}
 	if h.Small != nil {
 		n += h.Small.maxBytes()

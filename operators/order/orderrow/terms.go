@@ -53,6 +53,8 @@ type Extras struct {
 
 	// StoreWaits remembers [Rows.AwaitsSource], so that the end of the wait is noticed.
 	StoreWaits bool `v:"store_waits" since:"feature.Deadlines" rare:"true"`
+
+	Proration *Proration `v:"proration" since:"feature.MinorUnits" rare:"true"`
 }
 
 // StoreTerms writes terms into the head. Lines, buyer and reservation are stored when they are acted on.

@@ -125,6 +125,21 @@ func (x *Discounts) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Proration) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Bool(x.IsByBrand).Int(int64(x.Total)).Structs(e, len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Bool(&x.IsByBrand).Int((*int64)(&x.Total))
+		state.VisitStructs(v, "brands", &x.Brands)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15).AddStructs(len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] })
+	} else {
+		v.Bool("by_brand", &x.IsByBrand)
+		v.Decimal("total", &x.Total)
+		state.VisitStructs(v, "brands", &x.Brands)
+	}
+}
+
 func (x *Head) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(22).String(string(x.Phase)).String(x.Channel).String(x.Location).String(x.Staff).String(x.Currency).
@@ -634,32 +649,35 @@ func (x *Extras) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(13).Optional(e, x.Pickup != nil, x.Pickup).String(x.Store).String(x.Service).String(x.Reservation).String(x.Owner).Bool(x.Bundles).
 			Bool(x.WithoutStock).Int(x.Changes).Bool(x.Credited).Int(int64(x.Unrefunded)).Bool(x.Held).String(x.Preferred).Int(int64(x.Now)))
-		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			e.End(e.Fields(1).String(x.Imported))
 		}
-		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			e.End(e.Fields(1).String(x.LocationGroup))
 		}
-		if e.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if e.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			e.End(e.Fields(2).Int(x.IndexedFrom).Bool(x.ListsShipments))
 		}
-		if e.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if e.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			e.End(e.Fields(3).Int(x.Consigned).Int(x.Arrived).Int(int64(x.ReadyAt)))
 		}
-		if e.Level() >= feature.DelayedOrders && (x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if e.Level() >= feature.DelayedOrders && (x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			e.End(e.Fields(1).Bool(x.IsDelayed))
 		}
-		if e.Level() >= feature.Deadlines && (x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if e.Level() >= feature.Deadlines && (x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			e.End(e.Fields(4).Bool(x.Readmits).Int(int64(x.MovedAt)).Bool(x.WasOverdue).Optional(e, x.Move != nil, x.Move))
 		}
-		if e.Level() >= feature.Interventions && (x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if e.Level() >= feature.Interventions && (x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			e.End(e.Fields(1).Optional(e, x.Hold != nil, x.Hold))
 		}
-		if e.Level() >= feature.SpreadDiscounts && (x.Discounts != nil || x.StoreWaits) {
+		if e.Level() >= feature.SpreadDiscounts && (x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			e.End(e.Fields(1).Optional(e, x.Discounts != nil, x.Discounts))
 		}
-		if e.Level() >= feature.Deadlines && (x.StoreWaits) {
+		if e.Level() >= feature.Deadlines && (x.StoreWaits || x.Proration != nil) {
 			e.End(e.Fields(1).Bool(x.StoreWaits))
+		}
+		if e.Level() >= feature.MinorUnits && (x.Proration != nil) {
+			e.End(e.Fields(1).Optional(e, x.Proration != nil, x.Proration))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitOptional(v, "pickup", &x.Pickup)
@@ -693,34 +711,40 @@ func (x *Extras) Visit(v state.Visitor) {
 		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.StoreWaits)
 		}
+		if d.Level() >= feature.MinorUnits && d.VisitsRare(false) {
+			state.VisitOptional(v, "proration", &x.Proration)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(61+len(x.Store)+len(x.Service)+len(x.Reservation)+len(x.Owner)+len(x.Preferred)).AddStruct(x.Pickup != nil, x.Pickup)
-		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			b.Add(5 + len(x.Imported))
 		}
-		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			b.Add(5 + len(x.LocationGroup))
 		}
-		if b.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if b.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			b.Add(10)
 		}
-		if b.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if b.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			b.Add(27)
 		}
-		if b.Level() >= feature.DelayedOrders && (x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if b.Level() >= feature.DelayedOrders && (x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			b.Add(1)
 		}
-		if b.Level() >= feature.Deadlines && (x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if b.Level() >= feature.Deadlines && (x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			b.Add(16).AddStruct(x.Move != nil, x.Move)
 		}
-		if b.Level() >= feature.Interventions && (x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if b.Level() >= feature.Interventions && (x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			b.Add(5).AddStruct(x.Hold != nil, x.Hold)
 		}
-		if b.Level() >= feature.SpreadDiscounts && (x.Discounts != nil || x.StoreWaits) {
+		if b.Level() >= feature.SpreadDiscounts && (x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			b.Add(5).AddStruct(x.Discounts != nil, x.Discounts)
 		}
-		if b.Level() >= feature.Deadlines && (x.StoreWaits) {
+		if b.Level() >= feature.Deadlines && (x.StoreWaits || x.Proration != nil) {
 			b.Add(1)
+		}
+		if b.Level() >= feature.MinorUnits && (x.Proration != nil) {
+			b.Add(5).AddStruct(x.Proration != nil, x.Proration)
 		}
 	} else {
 		state.VisitOptional(v, "pickup", &x.Pickup)
@@ -736,38 +760,41 @@ func (x *Extras) Visit(v state.Visitor) {
 		v.Bool("held", &x.Held)
 		v.String("preferred", &x.Preferred)
 		v.Time("now", &x.Now)
-		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			v.String("imported", &x.Imported)
 		}
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			v.String("location_group", &x.LocationGroup)
 		}
-		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			v.Int("indexed_from", &x.IndexedFrom)
 			v.Bool("lists_shipments", &x.ListsShipments)
 		}
-		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			v.Int("consigned", &x.Consigned)
 			v.Int("arrived", &x.Arrived)
 			v.Time("ready_at", &x.ReadyAt)
 		}
-		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			v.Bool("delayed", &x.IsDelayed)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			v.Bool("readmits", &x.Readmits)
 			v.Time("moved_at", &x.MovedAt)
 			v.Bool("was_overdue", &x.WasOverdue)
 			state.VisitOptional(v, "move", &x.Move)
 		}
-		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			state.VisitOptional(v, "hold", &x.Hold)
 		}
-		if v.Level() >= feature.SpreadDiscounts && state.VisitsRare(v, x.Discounts != nil || x.StoreWaits) {
+		if v.Level() >= feature.SpreadDiscounts && state.VisitsRare(v, x.Discounts != nil || x.StoreWaits || x.Proration != nil) {
 			state.VisitOptional(v, "discounts", &x.Discounts)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.StoreWaits) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.StoreWaits || x.Proration != nil) {
 			v.Bool("store_waits", &x.StoreWaits)
+		}
+		if v.Level() >= feature.MinorUnits && state.VisitsRare(v, x.Proration != nil) {
+			state.VisitOptional(v, "proration", &x.Proration)
 		}
 	}
 }

@@ -4,8 +4,8 @@
 // twice. No more comes back of a receipt than it has sold, at no more than was paid. The package keeps no stock
 // and no buyer, and knows nothing of orders: a return asks its receipt with a [ReturnClaimed].
 //
-// Start at [Sales]. receipt.go stores a sale, receipt_return.go and refund.go take goods back, and imported.go
-// takes in the sales of another system.
+// Start at [Sales]. lines.go reads a receipt's lines, receipt.go stores a sale, receipt_return.go and refund.go take
+// goods back, and imported.go takes in the sales of another system.
 package till
 
 //go:generate go run anabranch.dev/internal/visitgen .

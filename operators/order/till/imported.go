@@ -26,11 +26,11 @@ func findImportedKey(e *event.SaleImported) string {
 	return ""
 }
 
-// CodeReceiptUnknown refuses a past return whose sale has not been imported.
+// CodeReceiptUnknown refuses a return that can't be booked without its sale.
 //
-// Dead letter: An imported return references a receipt that has not been imported. The import command reports the row
-// without a dead letter.
-// Remedy: Import the sale, then re-import the return.
+// Dead letter: A return has only negative prices and unknown SKUs, and its receipt may still arrive. Or an imported
+// return references a receipt that has not been imported, which the import command reports without a dead letter.
+// Remedy: Send or import the sale, then redrive or re-import the return. Or resend the goods with positive prices.
 const CodeReceiptUnknown = "receipt_unknown"
 
 func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) error {
@@ -39,6 +39,12 @@ func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) er
 		return o.importReturn(c, imported.Returned)
 	}
 	_, err := event.CheckReceiptLines(e.Lines, c.Level())
+	if err == nil {
+		e = dropEmptyLines(e)
+		if len(e.Lines) == 0 {
+			return nil
+		}
+	}
 	err = cmp.Or(err, o.markSale(c, e))
 	if errors.Is(err, operators.ErrDuplicate) && c.Level() >= feature.HistoryCounts {
 		return o.recountSale(c, e)
@@ -46,14 +52,15 @@ func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) er
 	if err != nil {
 		return err
 	}
-	e = trade.ReadReceiptRefund(c.Level(), e)
-	resolved, err := event.ResolveLines(c, o.Products, e.Lines)
+	e = o.readSigns(c, e)
+	resolved, err := event.ResolveLines(c, o.Products, e.Lines, e.Currency)
 	if err != nil {
 		return err
 	}
-	booked := o.countPastSale(c, e, trade.ListResolved(resolved, e.Lines))
+	unit := findUnit(c.Level(), e)
+	booked := o.countPastSale(c, e, trade.ListResolved(resolved, e.Lines), unit)
 	if who := identity.BuyerIdentifiers(e.Customer, e.PaymentToken); len(who) > 0 {
-		o.BuyerNotified.Emit(c, identity.AnchorKey(who), booked)
+		o.BuyerNotified.Emit(c, identity.AnchorKey(who), o.describeForBuyer(c, booked, resolved, unit))
 	}
 	// Its content is kept for returns, past ones too. A till that begins at 1 each day must leave room for live sales.
 	isRecent := c.EventTime() > c.LogTime()-ReceiptLifetime
@@ -70,7 +77,7 @@ func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) er
 	}
 	until := max(c.EventTime()+findRetention(c.Level(), days), c.LogTime()+ReceiptLifetime)
 	until += state.Time(intake.HashID(c.Key())) * state.Second % state.Day
-	o.storeContents(c, e, booked.Lines, noteBundles(resolved), until)
+	o.storeContents(c, e, booked.Lines, noteBundles(resolved), unit, until)
 	if who := identity.ListReceiptHolders(c, identity.BuyerIdentifiers(e.Customer, e.PaymentToken)); who != nil {
 		o.Kept.Emit(c, event.IdentifierKey(who[0]), &event.ActivityRecorded{Identifiers: who,
 			Fact: event.Fact{Case: receiptCase(c.EventTime(), c.Key()), Time: c.EventTime(), Until: until}})
@@ -80,8 +87,9 @@ func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) er
 
 // recountSale answers a known sale. If an earlier release has imported it, the reports may still lack it.
 func (o *Sales) recountSale(c operators.Context, e *event.SaleCompleted) error {
-	booked := *trade.ReadReceiptRefund(c.Level(), e)
-	resolved, err := event.ResolveLines(c, o.Products, booked.Lines)
+	// The amounts are those that the earlier release has stored for refunds, so they ignore the currency's minor unit.
+	booked := *trade.ReadReceiptRefund(min(c.Level(), feature.SignedRefunds), e)
+	resolved, err := event.ResolveLines(c, o.Products, booked.Lines, "")
 	if err != nil { // its products have changed since, so it counts as it was written
 		resolved = nil
 	}
@@ -91,7 +99,7 @@ func (o *Sales) recountSale(c operators.Context, e *event.SaleCompleted) error {
 		for _, l := range resolved {
 			booked.Lines = append(booked.Lines, l.Line)
 		}
-		o.countSaleAs(c, event.KindRecount, sold, &booked, resolved)
+		o.countSaleAs(c, event.KindRecount, sold, &booked, resolved, 0)
 	}
 	return operators.ErrDuplicateNoted
 }
@@ -106,6 +114,9 @@ func (o *Sales) markSale(c operators.Context, e *event.SaleCompleted) error {
 		return nil
 	}
 	at, lines := c.EventTime(), trade.ReadReceiptRefund(c.Level(), e).Lines
+	if c.Level() >= feature.MinorUnits {
+		lines = o.readAsBooked(c, e, live)
+	}
 	switch {
 	case live.Time != at && !errors.Is(live.repeatError(at, lines), operators.ErrDuplicate):
 		return nil
@@ -117,7 +128,9 @@ func (o *Sales) markSale(c operators.Context, e *event.SaleCompleted) error {
 }
 
 // countPastSale tells totals, reports and forecasts of a sale, and returns it with parts in place of bundles.
-func (o *Sales) countPastSale(c operators.Context, e *event.SaleCompleted, lines []event.ResolvedLine) *event.SaleCompleted {
+func (o *Sales) countPastSale(
+	c operators.Context, e *event.SaleCompleted, lines []event.ResolvedLine, unit state.Decimal,
+) *event.SaleCompleted {
 	booked := *e
 	booked.Lines, booked.EPCs = nil, nil
 	var sold, returned []trade.GoodsLine
@@ -131,9 +144,11 @@ func (o *Sales) countPastSale(c operators.Context, e *event.SaleCompleted, lines
 	}
 	trade.EmitGoodsTotal(c, o.Totals, e.Currency, trade.OutcomeSold, sold)
 	o.reportPastDemand(c, e.Location, sold, 1)
-	o.countPastReturn(c, event.Statistic{Location: e.Location, Channel: e.Channel, Currency: e.Currency}, e.Location, returned)
+	deductReturnedShares(returned, lines, unit)
+	s := event.Statistic{Location: e.Location, Channel: e.Channel, Currency: e.Currency}
+	o.countPastReturn(c, s, e.Location, e.Channel, returned)
 	if c.Level() >= feature.HistoryCounts || policy.CountsSales(c, o.Policies) {
-		o.countSale(c, &booked, lines)
+		o.countSale(c, &booked, lines, unit)
 	}
 	if len(sold) > 0 {
 		o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, c.EventTime(), e.Customer))
@@ -157,14 +172,17 @@ func (o *Sales) importReturn(c operators.Context, e *event.ReturnReceived) error
 	case len(answer.Goods) == 0:
 		return operators.Rejectf(CodeReceiptUnknown, "receipt %q of location %q and day %q has not been imported", e.Receipt, e.ReceiptLocation, e.ReceiptDay)
 	}
-	o.countPastReturn(c, event.Statistic{Location: e.Location, Channel: e.Channel, Currency: answer.Currency, Reason: e.Reason}, e.ReceiptLocation, answer.Goods)
+	s := event.Statistic{Location: e.Location, Channel: e.Channel, Currency: answer.Currency, Reason: e.Reason}
+	o.countPastReturn(c, s, e.ReceiptLocation, cmp.Or(answer.Channel, e.Channel), answer.Goods)
 	return nil
 }
 
 // countPastReturn tells totals, reports and forecasts of goods that came back, where and as s says.
-func (o *Sales) countPastReturn(c operators.Context, s event.Statistic, origin string, goods []trade.GoodsLine) {
+func (o *Sales) countPastReturn(
+	c operators.Context, s event.Statistic, origin, channel string, goods []trade.GoodsLine,
+) {
 	trade.EmitGoodsTotal(c, o.Totals, s.Currency, trade.OutcomeReturned, goods)
-	o.countReturn(c, s, origin, goods)
+	o.countReturn(c, s, origin, channel, goods)
 	o.reportPastDemand(c, s.Location, goods, -1)
 }
 

@@ -11,11 +11,13 @@ import (
 // This file finds the lines of a receipt that a return means, as an order would: by SKU, and among those by number.
 
 // listCandidates returns the sold lines that a return's line may mean, beginning with that of its number.
-func (s *storedSale) listCandidates(l *event.Line) []int {
+// isComponent says that the number may be that of a bundle's component.
+func (s *storedSale) listCandidates(l *event.Line, isComponent bool) []int {
 	var numbered, others []int
 	for _, i := range s.bySKU[l.SKU] {
 		note := &s.notes[i]
-		if note.Bundle == "" && s.lines[i].Line == l.Line || note.Bundle == l.SKU && note.BundleLine == l.Line {
+		hasNumber := (note.Bundle == "" || isComponent) && s.lines[i].Line == l.Line
+		if hasNumber || note.Bundle == l.SKU && note.BundleLine == l.Line {
 			numbered = append(numbered, i)
 		} else {
 			others = append(others, i)

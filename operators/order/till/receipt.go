@@ -103,6 +103,22 @@ type ReceiptContent struct {
 	Notes []LineNote `v:"notes" since:"feature.TillReceipts" rare:"true"` // none, or one for each line
 
 	Reclaimed *trade.Reclaimed `v:"reclaimed" since:"feature.SpreadDiscounts" rare:"true"` // in the first chunk, once a return has met a discount
+
+	// HasMinorUnits says that the receipt has discounts, and that they were prorated in whole minor units.
+	HasMinorUnits bool `v:"minor_units" since:"feature.MinorUnits" rare:"true"`
+	// Channel is empty for [usualChannel], and for a sale that was booked below feature.MinorUnits.
+	Channel string `v:"channel" since:"feature.MinorUnits" rare:"true"`
+}
+
+// usualChannel is not stored, so that most receipts need no room for their channel.
+const usualChannel = "own_store"
+
+// noteTerms adds what a refund must know of its sale, besides the lines.
+func (r *ReceiptContent) noteTerms(c operators.Context, channel string, unit state.Decimal) {
+	r.HasMinorUnits = unit != 0
+	if channel != usualChannel && c.Level() >= feature.MinorUnits {
+		r.Channel = channel
+	}
 }
 
 // LineNote says of which bundle a sold line is a part, and how much of it has come back.
@@ -159,7 +175,9 @@ func findRetention(level uint8, days int64) state.Time {
 
 // storeSale keeps a receipt, and its content for as long as any of its lines is expected back. Bundles
 // are kept as the parts that were sold, beside the hash of the lines that were sent.
-func (o *Sales) storeSale(c operators.Context, e *event.SaleCompleted, lines []event.Line, notes []LineNote) {
+func (o *Sales) storeSale(
+	c operators.Context, e *event.SaleCompleted, lines []event.Line, notes []LineNote, unit state.Decimal,
+) {
 	var days int64
 	for i := range e.Lines {
 		days = max(days, trade.ReturnDays(c, o.Products, o.Policies, e.Lines[i].SKU))
@@ -170,12 +188,14 @@ func (o *Sales) storeSale(c operators.Context, e *event.SaleCompleted, lines []e
 	from := max(c.LogTime(), c.EventTime())
 	periodEnd, until := from+state.Time(min(days, maxContentDays))*state.Day, from+findRetention(c.Level(), days)
 	if notes == nil && len(e.Lines) <= limitsByLevel[c.Level()].inlineLines && periodEnd < c.LogTime()+ReceiptLifetime {
+		content := &ReceiptContent{Location: e.Location, Currency: e.Currency, Lines: e.Lines}
+		content.noteTerms(c, e.Channel, unit)
 		o.receipts.Put(c, rowReceipt, &Receipt{Time: c.EventTime(), Booked: c.LogTime(), FirstRow: findFirstRow(c, e),
-			Content: &ReceiptContent{Location: e.Location, Currency: e.Currency, Lines: e.Lines}})
+			Content: content})
 		o.receiptTimer.Set(c, "", periodEnd)
 	} else {
 		o.storeReceipt(c, e)
-		o.storeContents(c, e, lines, notes, until)
+		o.storeContents(c, e, lines, notes, unit, until)
 	}
 	if who := identity.ListReceiptHolders(c, identity.BuyerIdentifiers(e.Customer, e.PaymentToken)); who != nil {
 		o.Kept.Emit(c, event.IdentifierKey(who[0]), &event.ActivityRecorded{Identifiers: who,
@@ -190,13 +210,17 @@ func (o *Sales) storeReceipt(c operators.Context, e *event.SaleCompleted) {
 	o.receipts.Set(c, rowReceipt, Receipt{Time: c.EventTime(), Sold: hashSale(e.Lines), FirstRow: findFirstRow(c, e)})
 }
 
-func (o *Sales) storeContents(c operators.Context, e *event.SaleCompleted, lines []event.Line, notes []LineNote, until state.Time) {
+func (o *Sales) storeContents(
+	c operators.Context, e *event.SaleCompleted, lines []event.Line, notes []LineNote,
+	unit state.Decimal, until state.Time,
+) {
 	prefix, chunk, size := c.EventTime().String()+"/", int64(0), contentLines
 	if notes != nil {
 		size /= 2 // a line may have two SKUs
 	}
 	for lines := range slices.Chunk(lines, size) {
 		content := ReceiptContent{Location: e.Location, Currency: e.Currency, Lines: lines}
+		content.noteTerms(c, e.Channel, unit)
 		if notes != nil {
 			content.Notes, notes = notes[:len(lines)], notes[len(lines):]
 		}

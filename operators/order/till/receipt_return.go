@@ -43,6 +43,8 @@ type ReturnMatched struct {
 	Goods    []trade.GoodsLine    `v:"goods"`    // none if the receipt's lines are unknown
 
 	Sold state.Time `v:"sold" since:"feature.LateReturns" rare:"true"` // 0 if the receipt is unknown
+
+	Channel string `v:"channel" since:"feature.MinorUnits" rare:"true"` // the sale's, if it is known
 }
 
 // FindDayEnd returns when the day that the return names has ended in every time zone. It stands for the time of a
@@ -73,7 +75,7 @@ func (o *Sales) matchReturn(c operators.Context, e *ReturnClaimed) error {
 func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMatched) error {
 	sale := o.findSale(c, e)
 	if sale == nil {
-		return nil
+		return o.checkEarlyReturn(c, answer)
 	}
 	if c.Level() >= feature.LateReturns {
 		answer.Sold = sale.time
@@ -113,6 +115,7 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 		}
 	}
 	answer.Currency, answer.Goods = sale.currency, trade.ListGoods(goods)
+	answer.Channel = o.findChannel(c, sale, e)
 	return nil
 }
 
@@ -171,6 +174,6 @@ func (o *Sales) notifyRefund(c operators.Context, e *ReturnClaimed, sale *stored
 		Kind: "return.received", Time: c.EventTime(), Source: event.SourceAllocation, ID: operators.RowKey(e.Receipt, id, strconv.FormatInt(l.Line, 10)),
 		Channel: e.Channel, Location: e.Location, Currency: sale.currency, Receipt: e.Receipt, Ordered: sale.time,
 	}}
-	msg.Fact.NarrowTo(event.NewFactItem(l.SKU, l.CountUndone(), l.Amount, p))
+	msg.Fact.NarrowTo(trade.NewRefundItem(c.Level(), l, p))
 	o.Refunded.Emit(c, receiptCase(sale.time, c.Key()), msg)
 }

@@ -20,6 +20,7 @@ type storedSale struct {
 	lines []event.Line
 	notes []LineNote // one for each line
 
+	level     uint8
 	basket    trade.Basket     // of those lines
 	bySKU     map[string][]int // see [trade.Basket.IndexGoods]
 	reclaimed *trade.Reclaimed // to be stored; nil if there is nothing to remember
@@ -42,14 +43,34 @@ func (s *storedSale) listSold() []event.Line {
 	return sold
 }
 
+// checkEarlyReturn rejects a return that only its receipt can explain, while that receipt may still be on its way.
+// Later the return counts as a credit note.
+func (o *Sales) checkEarlyReturn(c operators.Context, answer *ReturnMatched) error {
+	e := &answer.Return
+	if operators.IsImport(c) || c.LogTime() >= answer.FindDayEnd() || !trade.MayBeDiscounts(c, o.Products, e.Lines) {
+		return nil
+	}
+	return operators.Rejectf(CodeReceiptUnknown,
+		"receipt %q has not arrived, so the negative prices may be goods or discounts; "+
+			"send the receipt and redrive, or resend the goods with positive prices", e.Receipt)
+}
+
+// findUnit returns the [trade.Item.Unit] with which the sale was booked.
+func (s *storedSale) findUnit() state.Decimal {
+	if !s.chunks[0].HasMinorUnits {
+		return 0
+	}
+	return event.MinorUnit(s.currency)
+}
+
 // newBasket spreads the discounts of a receipt. It has no notes, or one for each line.
-func newBasket(lines []event.Line, notes []LineNote) trade.Basket {
+func newBasket(lines []event.Line, notes []LineNote, unit state.Decimal) trade.Basket {
 	basket := make(trade.Basket, len(lines))
 	for i, l := range lines {
-		basket[i] = trade.Item{Line: l, Sold: l.Quantity}
+		basket[i] = trade.Item{Line: l, Sold: l.Quantity, Unit: unit}
 	}
 	for i, note := range notes {
-		basket[i].Bundle, basket[i].Returned = note.Bundle, note.Returned
+		basket[i].Bundle, basket[i].BundleLine, basket[i].Returned = note.Bundle, note.BundleLine, note.Returned
 	}
 	basket.SpreadDiscounts()
 	return basket
@@ -57,7 +78,7 @@ func newBasket(lines []event.Line, notes []LineNote) trade.Basket {
 
 // takeLines returns the goods of a return, numbered anew, and the credit that they take back. It notes them as returned.
 func (s *storedSale) takeLines(level uint8, e *event.ReturnReceived) (_ []trade.RefundLine, credit state.Decimal, err error) {
-	s.basket = newBasket(s.lines, s.notes)
+	s.level, s.basket = level, newBasket(s.lines, s.notes, s.findUnit())
 	s.bySKU = s.basket.IndexGoods()
 	isPriced := e.Currency == "" || e.Currency == s.currency // prices in another currency are not used
 	take := s.takeRefund
@@ -68,16 +89,23 @@ func (s *storedSale) takeLines(level uint8, e *event.ReturnReceived) (_ []trade.
 	for i := range lines {
 		lines[i].Line = int64(i + 1)
 	}
-	return lines, credit, err
+	return s.basket.AssignReversed(lines), credit, err
 }
 
 func (s *storedSale) takeRefund(sent []event.Line, isPriced bool) (lines []trade.RefundLine, credit state.Decimal, err error) {
-	for _, l := range s.priceDiscounts(sent) {
+	sent = s.priceDiscounts(sent)
+	isComponent := make([]bool, len(sent))
+	if s.level >= feature.MinorUnits {
+		isComponent = s.basket.FindComponents(sent)
+	}
+	for i, l := range sent {
 		first := len(lines)
-		lines, err = s.takeLine(lines, &l, s.listCandidates(&l))
+		lines, err = s.takeLine(lines, &l, s.listCandidates(&l, isComponent[i]))
 		switch {
 		case err != nil:
 			return nil, 0, err
+		case isPriced && l.UnitPrice > 0 && s.level >= feature.MinorUnits:
+			s.setPrice(lines[first:], l.UnitPrice)
 		case isPriced && l.UnitPrice > 0:
 			setAmount(lines[first:], event.LineAmount(&l))
 		case !isPriced && l.UnitPrice < 0:
@@ -146,6 +174,42 @@ func (s *storedSale) unitsIn(line int, bundle string) int64 {
 		return 1
 	}
 	return s.notes[line].Each
+}
+
+// setPrice prices the goods of one line of a return as an order does.
+func (s *storedSale) setPrice(goods []trade.RefundLine, price state.Decimal) {
+	for len(goods) > 0 {
+		first, n := &goods[0], 1
+		if first.Bundle == "" {
+			first.Amount, first.IsPriced = event.Amount(price, first.Quantity, first.Decimals), true
+		} else {
+			for n < len(goods) && s.notes[goods[n].Item].BundleLine == s.notes[first.Item].BundleLine {
+				n++
+			}
+			s.setBundlePrice(goods[:n], price)
+		}
+		goods = goods[n:]
+	}
+}
+
+// setBundlePrice prices the components of the returned bundles of one sold line.
+func (s *storedSale) setBundlePrice(goods []trade.RefundLine, price state.Decimal) {
+	components := make([]event.Line, len(goods))
+	for i, g := range goods {
+		components[i] = event.Line{Line: int64(i), Quantity: s.notes[g.Item].Each, UnitPrice: s.lines[g.Item].UnitPrice}
+	}
+	bundles := state.Decimal(goods[0].Quantity / components[0].Quantity)
+	components = trade.RepriceBundle(components, price, event.MinorUnit(s.currency))
+	if components == nil {
+		setAmount(goods, bundles*price)
+		return
+	}
+	for i := range goods {
+		goods[i].Amount, goods[i].IsPriced = 0, true
+	}
+	for _, component := range components {
+		goods[component.Line].Amount += bundles * event.LineAmount(&component)
+	}
 }
 
 // setAmount shares the amount that a return states among its goods, in proportion to their own.

@@ -17,7 +17,9 @@ import (
 
 // stateSale sends a receipt's total. Goods that come back on it are of no known sale, so they lower this one, even below 0.
 // booked has its lines with parts in place of bundles.
-func (o *Sales) stateSale(c operators.Context, e *event.SaleCompleted, booked []event.Line, resolved []event.ResolvedLine) {
+func (o *Sales) stateSale(
+	c operators.Context, e *event.SaleCompleted, booked []event.Line, resolved []event.ResolvedLine, unit state.Decimal,
+) {
 	buyer := identity.BuyerIdentifiers(e.Customer, e.PaymentToken)
 	s := &event.SaleStated{Time: c.EventTime(), Channel: e.Channel, Location: e.Location, Staff: e.Staff, Currency: e.Currency,
 		Buyer: identity.AnchorKey(buyer), Second: identity.DescribeSecond(c, buyer)}
@@ -35,7 +37,7 @@ func (o *Sales) stateSale(c operators.Context, e *event.SaleCompleted, booked []
 		s.Fulfillers[0].Amount = max(s.Sold, s.Exchanged)
 	}
 	if s.Buyer != "" {
-		s.Brands = trade.SumBrands(c, o.Products, newBasket(booked, noteBundles(resolved)).ListKept)
+		s.Brands = trade.SumBrands(c, o.Products, newBasket(booked, noteBundles(resolved), unit).ListKept)
 	}
 	o.Stated.Emit(c, event.ReceiptSale(c.Key(), s.Time), s)
 }
@@ -55,20 +57,25 @@ func (o *Sales) stateRefund(c operators.Context, sale *storedSale, amount state.
 	if o.Policies.Get(c, policy.NameCredit) == nil || operators.IsImport(c) {
 		return
 	}
-	brands := trade.SumBrands(c, o.Products, newBasket(sale.lines, sale.notes).ListKept)
+	brands := trade.SumBrands(c, o.Products, newBasket(sale.lines, sale.notes, sale.findUnit()).ListKept)
 	o.Reversed.Emit(c, event.ReceiptSale(c.Key(), sale.time), &event.SaleRefunded{Amount: amount, Brands: brands})
 }
 
 // countSale counts what a receipt sells.
-func (o *Sales) countSale(c operators.Context, e *event.SaleCompleted, resolved []event.ResolvedLine) {
-	o.countSaleAs(c, "", c.EventTime(), e, resolved)
+func (o *Sales) countSale(
+	c operators.Context, e *event.SaleCompleted, resolved []event.ResolvedLine, unit state.Decimal,
+) {
+	o.countSaleAs(c, "", c.EventTime(), e, resolved, unit)
 }
 
 // countSaleAs takes the kind of the statistic, and its time.
-func (o *Sales) countSaleAs(c operators.Context, kind string, at state.Time, e *event.SaleCompleted, resolved []event.ResolvedLine) {
+func (o *Sales) countSaleAs(
+	c operators.Context, kind string, at state.Time,
+	e *event.SaleCompleted, resolved []event.ResolvedLine, unit state.Decimal,
+) {
 	s := event.Statistic{Subject: event.StatisticSales, Kind: kind, Location: e.Location, Origin: e.Location, Channel: e.Channel, Currency: e.Currency}
 	if slices.ContainsFunc(e.Lines, trade.IsDiscount) {
-		o.openWriter(c).CountSales(c, &s, at, listDiscountedItems(c.Level(), e.Lines, resolved))
+		o.openWriter(c).CountSales(c, &s, at, listDiscountedItems(c.Level(), e.Lines, resolved, unit))
 		return
 	}
 	memory := operators.Scratch[salesScratch](c)
@@ -81,14 +88,30 @@ func (o *Sales) countSaleAs(c operators.Context, kind string, at state.Time, e *
 	o.openWriter(c).CountSales(c, &s, at, memory.items)
 }
 
-// countReturn counts goods that came back, where and as s says. They were sold at the origin.
-func (o *Sales) countReturn(c operators.Context, s event.Statistic, origin string, goods []trade.GoodsLine) {
+// countReturn counts goods that came back, where and as s says. They were sold at the origin, in the channel.
+func (o *Sales) countReturn(c operators.Context, s event.Statistic, origin, channel string, goods []trade.GoodsLine) {
 	if len(goods) == 0 {
 		return
 	}
 	s.Subject = event.StatisticReturns
-	sale := journal.Sale{Origin: origin, Channel: s.Channel, IsCounted: policy.CountsSales(c, o.Policies)}
-	o.openWriter(c).CountReturn(c, &s, sale, c.EventTime(), trade.ListItems(goods))
+	sale := journal.Sale{Origin: origin, Channel: channel, IsCounted: policy.CountsSales(c, o.Policies)}
+	o.openWriter(c).CountReturn(c, &s, sale, c.EventTime(), trade.ListReturnedItems(c.Level(), goods))
+}
+
+// findChannel returns the channel of a sale that a return is charged to. It returns "" if the return's own channel is
+// the best guess.
+func (o *Sales) findChannel(c operators.Context, sale *storedSale, e *ReturnClaimed) string {
+	switch stored := sale.chunks[0].Channel; {
+	case c.Level() < feature.MinorUnits || stored != "":
+		return stored
+	case operators.IsFoundedSince(c, feature.MinorUnits):
+		return usualChannel
+	}
+	// The sale may have been booked at a level that stored no channel.
+	if l := o.Locations.Get(c, e.ReceiptLocation); l != nil {
+		return l.Channel
+	}
+	return ""
 }
 
 func (o *Sales) openWriter(c operators.Context) *journal.Writer {
@@ -97,9 +120,11 @@ func (o *Sales) openWriter(c operators.Context) *journal.Writer {
 	return w
 }
 
-func listDiscountedItems(level uint8, lines []event.Line, resolved []event.ResolvedLine) (items []event.StatisticItem) {
+func listDiscountedItems(
+	level uint8, lines []event.Line, resolved []event.ResolvedLine, unit state.Decimal,
+) (items []event.StatisticItem) {
 	if level >= feature.SpreadDiscounts {
-		items = listPaidItems(newBasket(lines, noteBundles(resolved)))
+		items = listPaidItems(newBasket(lines, noteBundles(resolved), unit))
 	}
 	if items != nil {
 		return items

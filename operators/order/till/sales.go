@@ -120,49 +120,61 @@ func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
 	); err != nil {
 		return err
 	}
-	sent := e
+	if irregular {
+		e = dropEmptyLines(e)
+	}
+	if len(e.Lines) == 0 { // nothing was sold, so the receipt's number stays free
+		return nil
+	}
+	if before := o.receipts.Stored(c, rowReceipt); before != nil {
+		lines := o.readAsBooked(c, e, before)
+		return cmp.Or(before.checkSameRows(findFirstRow(c, e)), before.repeatError(c.EventTime(), lines))
+	}
 	if irregular {
 		e = trade.ReadReceiptRefund(c.Level(), e)
 	}
-	if before := o.receipts.Stored(c, rowReceipt); before != nil {
-		if sent != e && before.hashContent() == hashSale(sent.Lines) { // it was booked below feature.SignedRefunds
-			e = sent
-		}
-		return cmp.Or(before.checkSameRows(findFirstRow(c, e)), before.repeatError(c.EventTime(), e.Lines))
-	}
-	resolved, err := event.ResolveLines(c, o.Products, e.Lines)
+	resolved, err := event.ResolveLines(c, o.Products, e.Lines, e.Currency)
 	if err != nil {
 		return err
 	}
-	booked, sells := e, true
+	booked, sells, unit := e, true, state.Decimal(0)
 	if irregular || resolved != nil {
-		booked, sells = o.bookMixedLines(c, e, trade.ListResolved(resolved, e.Lines))
+		void := trade.ReadVoid(c, o.Products, e)
+		isVoid := void != e
+		if isVoid {
+			e = void
+			if resolved, err = event.ResolveLines(c, o.Products, e.Lines, e.Currency); err != nil {
+				return err
+			}
+		}
+		unit = findUnit(c.Level(), e)
+		booked, sells = o.bookMixedLines(c, e, trade.ListResolved(resolved, e.Lines), unit, isVoid)
 	} else {
 		o.bookPlainLines(c, e)
 	}
 	if who := identity.BuyerIdentifiers(e.Customer, e.PaymentToken); len(who) > 0 {
-		o.BuyerNotified.Emit(c, identity.AnchorKey(who), booked)
+		o.BuyerNotified.Emit(c, identity.AnchorKey(who), o.describeForBuyer(c, booked, resolved, unit))
 	}
 	memory := operators.Scratch[salesScratch](c)
 	if memory.policies.Update(c) {
 		memory.creditOn, memory.countsSales = policy.Credit(c, o.Policies).Credit.Enabled, policy.CountsSales(c, o.Policies)
 	}
 	if memory.countsSales {
-		o.countSale(c, booked, resolved)
+		o.countSale(c, booked, resolved, unit)
 	}
 	if sells {
 		o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, c.EventTime(), e.Customer))
 		if memory.creditOn {
-			o.stateSale(c, e, booked.Lines, resolved)
+			o.stateSale(c, e, booked.Lines, resolved, unit)
 		}
 		if memory.scores.IsOn(c, o.Policies) {
 			o.PlaceObserved.Emit(c, e.Location, event.ObserveCase(event.ObservedSale, len(e.Customer) == 0))
 		}
 	} else if memory.creditOn && sumExchanged(c.Level(), e.Lines) > 0 {
-		o.stateSale(c, e, booked.Lines, resolved)
+		o.stateSale(c, e, booked.Lines, resolved, unit)
 	}
 	if c.Level() >= feature.SaleContent {
-		o.storeSale(c, e, booked.Lines, noteBundles(resolved))
+		o.storeSale(c, e, booked.Lines, noteBundles(resolved), unit)
 	} else {
 		o.storeReceipt(c, e)
 	}
@@ -189,8 +201,10 @@ func (o *Sales) bookPlainLines(c operators.Context, e *event.SaleCompleted) {
 }
 
 // bookMixedLines books any other receipt. It returns it with parts in place of bundles, and reports whether it sells anything.
-func (o *Sales) bookMixedLines(c operators.Context, e *event.SaleCompleted, resolved []event.ResolvedLine) (_ *event.SaleCompleted, sells bool) {
-	booked := *e
+func (o *Sales) bookMixedLines(
+	c operators.Context, e *event.SaleCompleted, resolved []event.ResolvedLine, unit state.Decimal, isVoid bool,
+) (_ *event.SaleCompleted, sells bool) {
+	booked, all := *e, resolved
 	booked.Lines, booked.EPCs = make([]event.Line, 0, len(resolved)), nil
 	var sold, returned []trade.GoodsLine
 	for i, l := range e.Lines {
@@ -201,6 +215,7 @@ func (o *Sales) bookMixedLines(c operators.Context, e *event.SaleCompleted, reso
 		m := event.GoodsMoved{Kind: "sale", Document: e.Receipt, Location: e.Location, Pool: e.Pool}
 		if l.Quantity < 0 {
 			m.Kind, m.Document = "return", "receipt/"+e.Receipt // a return's own number may be the same
+			m.IfStocked = isVoid && o.Products.Get(c, l.SKU) == nil
 			returned = append(returned, parts...)
 		} else {
 			sold, sells = append(sold, parts...), sells || l.IsSold()
@@ -209,6 +224,8 @@ func (o *Sales) bookMixedLines(c operators.Context, e *event.SaleCompleted, reso
 	}
 	trade.EmitGoodsTotal(c, o.Totals, e.Currency, trade.OutcomeSold, sold)
 	trade.EmitGoodsTotal(c, o.Totals, e.Currency, trade.OutcomeReturned, returned)
-	o.countReturn(c, event.Statistic{Location: e.Location, Channel: e.Channel, Currency: e.Currency}, e.Location, returned)
+	deductReturnedShares(returned, all, unit)
+	s := event.Statistic{Location: e.Location, Channel: e.Channel, Currency: e.Currency}
+	o.countReturn(c, s, e.Location, e.Channel, returned)
 	return &booked, sells
 }

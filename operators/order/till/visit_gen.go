@@ -140,11 +140,14 @@ func (x *Receipt) Visit(v state.Visitor) {
 func (x *ReceiptContent) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).String(x.Location).String(x.Currency).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
-		if e.Level() >= feature.TillReceipts && (len(x.Notes) > 0 || x.Reclaimed != nil) {
+		if e.Level() >= feature.TillReceipts && (len(x.Notes) > 0 || x.Reclaimed != nil || x.HasMinorUnits || x.Channel != "") {
 			e.End(e.Fields(1).Structs(e, len(x.Notes), func(i int) state.Visitable { return &x.Notes[i] }))
 		}
-		if e.Level() >= feature.SpreadDiscounts && (x.Reclaimed != nil) {
+		if e.Level() >= feature.SpreadDiscounts && (x.Reclaimed != nil || x.HasMinorUnits || x.Channel != "") {
 			e.End(e.Fields(1).Optional(e, x.Reclaimed != nil, x.Reclaimed))
+		}
+		if e.Level() >= feature.MinorUnits && (x.HasMinorUnits || x.Channel != "") {
+			e.End(e.Fields(2).Bool(x.HasMinorUnits).String(x.Channel))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Location).String(&x.Currency)
@@ -155,23 +158,33 @@ func (x *ReceiptContent) Visit(v state.Visitor) {
 		if d.Level() >= feature.SpreadDiscounts && d.VisitsRare(false) {
 			state.VisitOptional(v, "reclaimed", &x.Reclaimed)
 		}
+		if d.Level() >= feature.MinorUnits && d.VisitsRare(false) {
+			d.Fields(2).Bool(&x.HasMinorUnits).String(&x.Channel)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(15+len(x.Location)+len(x.Currency)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
-		if b.Level() >= feature.TillReceipts && (len(x.Notes) > 0 || x.Reclaimed != nil) {
+		if b.Level() >= feature.TillReceipts && (len(x.Notes) > 0 || x.Reclaimed != nil || x.HasMinorUnits || x.Channel != "") {
 			b.Add(5).AddStructs(len(x.Notes), func(i int) state.Visitable { return &x.Notes[i] })
 		}
-		if b.Level() >= feature.SpreadDiscounts && (x.Reclaimed != nil) {
+		if b.Level() >= feature.SpreadDiscounts && (x.Reclaimed != nil || x.HasMinorUnits || x.Channel != "") {
 			b.Add(5).AddStruct(x.Reclaimed != nil, x.Reclaimed)
+		}
+		if b.Level() >= feature.MinorUnits && (x.HasMinorUnits || x.Channel != "") {
+			b.Add(6 + len(x.Channel))
 		}
 	} else {
 		v.String("location", &x.Location)
 		v.String("currency", &x.Currency)
 		state.VisitStructs(v, "lines", &x.Lines)
-		if v.Level() >= feature.TillReceipts && state.VisitsRare(v, len(x.Notes) > 0 || x.Reclaimed != nil) {
+		if v.Level() >= feature.TillReceipts && state.VisitsRare(v, len(x.Notes) > 0 || x.Reclaimed != nil || x.HasMinorUnits || x.Channel != "") {
 			state.VisitStructs(v, "notes", &x.Notes)
 		}
-		if v.Level() >= feature.SpreadDiscounts && state.VisitsRare(v, x.Reclaimed != nil) {
+		if v.Level() >= feature.SpreadDiscounts && state.VisitsRare(v, x.Reclaimed != nil || x.HasMinorUnits || x.Channel != "") {
 			state.VisitOptional(v, "reclaimed", &x.Reclaimed)
+		}
+		if v.Level() >= feature.MinorUnits && state.VisitsRare(v, x.HasMinorUnits || x.Channel != "") {
+			v.Bool("minor_units", &x.HasMinorUnits)
+			v.String("channel", &x.Channel)
 		}
 	}
 }
@@ -195,8 +208,11 @@ func (x *ReturnMatched) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).String(x.Code).String(x.Detail).Struct(e, &x.Return).String(x.Currency).
 			Structs(e, len(x.Goods), func(i int) state.Visitable { return &x.Goods[i] }))
-		if e.Level() >= feature.LateReturns && (x.Sold != 0) {
+		if e.Level() >= feature.LateReturns && (x.Sold != 0 || x.Channel != "") {
 			e.End(e.Fields(1).Int(int64(x.Sold)))
+		}
+		if e.Level() >= feature.MinorUnits && (x.Channel != "") {
+			e.End(e.Fields(1).String(x.Channel))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Code).String(&x.Detail)
@@ -206,10 +222,16 @@ func (x *ReturnMatched) Visit(v state.Visitor) {
 		if d.Level() >= feature.LateReturns && d.VisitsRare(false) {
 			d.Fields(1).Int((*int64)(&x.Sold))
 		}
+		if d.Level() >= feature.MinorUnits && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Channel)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25+len(x.Code)+len(x.Detail)+len(x.Currency)).AddStruct(true, &x.Return).AddStructs(len(x.Goods), func(i int) state.Visitable { return &x.Goods[i] })
-		if b.Level() >= feature.LateReturns && (x.Sold != 0) {
+		if b.Level() >= feature.LateReturns && (x.Sold != 0 || x.Channel != "") {
 			b.Add(9)
+		}
+		if b.Level() >= feature.MinorUnits && (x.Channel != "") {
+			b.Add(5 + len(x.Channel))
 		}
 	} else {
 		v.String("code", &x.Code)
@@ -217,8 +239,11 @@ func (x *ReturnMatched) Visit(v state.Visitor) {
 		state.VisitStruct(v, "return", &x.Return)
 		v.String("currency", &x.Currency)
 		state.VisitStructs(v, "goods", &x.Goods)
-		if v.Level() >= feature.LateReturns && state.VisitsRare(v, x.Sold != 0) {
+		if v.Level() >= feature.LateReturns && state.VisitsRare(v, x.Sold != 0 || x.Channel != "") {
 			v.Time("sold", &x.Sold)
+		}
+		if v.Level() >= feature.MinorUnits && state.VisitsRare(v, x.Channel != "") {
+			v.String("channel", &x.Channel)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package trade
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -19,6 +20,11 @@ type Item struct {
 	Sold     int64         // of Quantity; an order may have lost the others
 	Returned int64         // of Sold
 	Paid     state.Decimal // for all of Quantity; below 0 if the discounts exceed the whole purchase
+
+	BundleLine int64 // the line number of its bundle
+	// Unit is the minor unit in which discounts are prorated. It is the same for all items of a basket. It is 0 for a
+	// purchase that was booked in millionths, below feature.MinorUnits.
+	Unit state.Decimal
 }
 
 // IsDiscount reports whether a line gives a discount, rather than taking one back.
@@ -77,11 +83,15 @@ func (b Basket) sumPaid(lines []int) (paid state.Decimal) {
 
 // deductFrom lowers what was paid for some lines in proportion.
 func (b Basket) deductFrom(lines []int, discount state.Decimal) {
+	if b.findUnit() != 0 { // the sequence decides which line gets an odd cent, so orders and receipts use the same
+		lines = slices.Clone(lines)
+		slices.SortStableFunc(lines, func(x, y int) int { return cmp.Compare(b[x].findSentLine(), b[y].findSentLine()) })
+	}
 	weights := make([]state.Decimal, len(lines))
 	for k, i := range lines {
 		weights[k] = b[i].Paid
 	}
-	for k, share := range event.DivideAmount(discount, weights) {
+	for k, share := range DivideInUnits(discount, weights, b.findUnit()) {
 		b[lines[k]].Paid -= share
 	}
 }
@@ -103,7 +113,32 @@ func (l *Item) PriceOf(before, units int64) state.Decimal {
 
 // DiscountOf returns the share that those units have of the discounts.
 func (l *Item) DiscountOf(before, units int64) state.Decimal {
-	return l.PriceOf(before, units) - l.shareAmount(l.Paid, before, units)
+	return l.PriceOf(before, units) - l.findPaid(before, units)
+}
+
+// findPaid returns what was paid for those units.
+func (l *Item) findPaid(before, units int64) state.Decimal {
+	if l.Unit == 0 || l.Paid == event.LineAmount(&l.Line) {
+		return l.shareAmount(l.Paid, before, units)
+	}
+	sumFirst := func(n int64) state.Decimal {
+		paid := l.shareAmount(l.Paid, 0, n)
+		if n < l.Quantity {
+			paid -= paid % l.Unit
+		}
+		return paid
+	}
+	return sumFirst(before+max(0, units)) - sumFirst(before)
+}
+
+// findSentLine returns the number of the line that the sender knows.
+func (l *Item) findSentLine() int64 { return cmp.Or(l.BundleLine, l.Line.Line) }
+
+func (b Basket) findUnit() state.Decimal {
+	if len(b) == 0 {
+		return 0
+	}
+	return b[0].Unit
 }
 
 // shareAmount gives nothing to units that the line does not have, or to a line that sells nothing.

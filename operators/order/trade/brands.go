@@ -46,12 +46,17 @@ func SumBrands(c operators.Context, products operators.Broadcast[event.Product],
 // ListKept yields the SKU of each line of goods, and what was paid for its units that have not come back. Goods that
 // come back on the receipt itself count against it.
 func (b Basket) ListKept(yield func(string, state.Decimal) bool) {
+	var returned Basket
+	if b.findUnit() != 0 {
+		_, returned = b.SplitReceipt()
+	}
+	isCovered := returned.CoversDiscounts()
 	for i := range b {
 		var kept state.Decimal
 		switch l := &b[i]; {
 		case l.IsSold():
-			kept = l.shareAmount(l.Paid, l.Returned, l.Sold-l.Returned)
-		case l.Quantity < 0 && l.UnitPrice > 0:
+			kept = l.findPaid(l.Returned, l.Sold-l.Returned)
+		case l.Quantity < 0 && l.UnitPrice > 0 && !isCovered:
 			kept = -event.Amount(l.UnitPrice, -l.Quantity, l.Decimals)
 		default:
 			continue
@@ -60,4 +65,33 @@ func (b Basket) ListKept(yield func(string, state.Decimal) bool) {
 			return
 		}
 	}
+	for i := range returned {
+		if l := &returned[i]; isCovered && l.IsSold() && !yield(l.SKU, -l.Paid) {
+			return
+		}
+	}
+}
+
+// HasSeveralBrands reports whether the goods in a basket have different brands. The empty brand is one of them.
+func (b Basket) HasSeveralBrands(c operators.Context, products operators.Broadcast[event.Product]) bool {
+	first, hasFirst := "", false
+	for i := range b {
+		if b[i].UnitPrice < 0 {
+			continue
+		}
+		brand := FindBrand(c, products, b[i].SKU)
+		if hasFirst && brand != first {
+			return true
+		}
+		first, hasFirst = brand, true
+	}
+	return false
+}
+
+// FindBrand returns "" for an unknown SKU.
+func FindBrand(c operators.Context, products operators.Broadcast[event.Product], sku string) string {
+	if p := products.Get(c, sku); p != nil {
+		return p.Brand
+	}
+	return ""
 }

@@ -68,8 +68,11 @@ func EmitGoodsTotal(c operators.Context, out operators.Out[event.TotalsAdded], c
 	if len(lines) == 0 || currency == "" {
 		return
 	}
-	sum := &event.TotalsAdded{Currency: currency, Outcome: outcome, Lines: int64(len(lines))}
+	sum := &event.TotalsAdded{Currency: currency, Outcome: outcome}
 	for i := range lines {
+		if !lines[i].IsShare() {
+			sum.Lines++
+		}
 		sum.Units += event.WholeUnits(lines[i].Quantity, lines[i].Decimals)
 		sum.Amount += lines[i].Amount
 	}
@@ -136,6 +139,22 @@ func ListPositiveGoods(lines []event.Line) (goods []GoodsLine) {
 		}
 	}
 	return goods
+}
+
+// ListLoneGoods returns the lines of a return without a known sale, with parts in place of bundles.
+func ListLoneGoods(
+	c operators.Context, products operators.Broadcast[event.Product], lines []event.Line, currency string,
+) ([]GoodsLine, error) {
+	resolved, err := event.ResolveLines(c, products, lines, currency)
+	if err != nil {
+		return nil, err
+	}
+	goods := make([]GoodsLine, 0, len(lines))
+	for _, l := range ListResolved(resolved, lines) {
+		goods = append(goods, NewGoodsLine(l))
+	}
+	NewBasket(resolved, FindUnit(c.Level(), currency)).DeductShares(goods)
+	return goods, nil
 }
 
 // ListItems returns lines as reports count them.

@@ -25,6 +25,7 @@ type RefundLine struct {
 
 	price, share state.Decimal // of its goods in the purchase: before discounts, and of the discounts
 	kept         int64         // the quantity of those goods that the buyer still has
+	reversed     state.Decimal // of a discount line: the part that reverses the purchase's discounts
 }
 
 // CountUndone returns how many whole units of the purchase the line undoes. Weighed goods are rounded up, so
@@ -71,6 +72,7 @@ func (b Basket) PayBack(r *Reclaimed, lines []RefundLine) (credit state.Decimal)
 	own := max(0, named-b.SumDiscounts())
 	taken := r.takeNamed(named-own, shares, granted)
 	limitDiscounts(lines, taken+own)
+	noteReversed(lines, taken)
 	return credit - taken - min(own, max(0, credit-taken))
 }
 
@@ -157,6 +159,16 @@ func limitDiscounts(lines []RefundLine, sum state.Decimal) {
 		if l := &lines[i]; l.isDiscount() {
 			l.Amount = max(l.Amount, -sum)
 			sum += l.Amount
+		}
+	}
+}
+
+// noteReversed divides the reversed discount among the discount lines, the first ones first.
+func noteReversed(lines []RefundLine, reversed state.Decimal) {
+	for i := range lines {
+		if l := &lines[i]; l.isDiscount() {
+			l.reversed = min(reversed, max(0, -l.Amount))
+			reversed -= l.reversed
 		}
 	}
 }

@@ -125,12 +125,23 @@ func ReadLoneRefund(level uint8, lines []event.Line) []event.Line {
 // ReadEarlyRefund is [ReadLoneRefund] for a return whose receipt is not known, and may still be on its way. It may name
 // nothing but that receipt's discount, which must not become stock. So it keeps its signs, unless a line has a
 // positive price, or a product has a negative one.
+//
+// From feature.MinorUnits on, a return with only negative prices is a credit note. While its receipt may still be on
+// its way, the receipt's key rejects such a return; see [MayBeDiscounts].
 func ReadEarlyRefund(c operators.Context, products operators.Broadcast[event.Product], lines []event.Line) []event.Line {
 	showsGoods := func(l event.Line) bool { return l.UnitPrice > 0 || l.UnitPrice < 0 && products.Get(c, l.SKU) != nil }
-	if !HasMinusSign(c.Level(), lines) || !slices.ContainsFunc(lines, showsGoods) {
+	if !HasMinusSign(c.Level(), lines) ||
+		!slices.ContainsFunc(lines, showsGoods) && !MayBeDiscounts(c, products, lines) {
 		return lines
 	}
 	return ReadLoneRefund(c.Level(), lines)
+}
+
+// MayBeDiscounts reports whether only its receipt can tell if a return is a credit note or reverses discounts. That
+// is so if all its prices are negative, and master data has none of its SKUs.
+func MayBeDiscounts(c operators.Context, products operators.Broadcast[event.Product], lines []event.Line) bool {
+	isClear := func(l event.Line) bool { return l.UnitPrice >= 0 || products.Get(c, l.SKU) != nil }
+	return c.Level() >= feature.MinorUnits && !slices.ContainsFunc(lines, isClear)
 }
 
 // ReadReceiptRefund is for a receipt with lines whose quantity and price are both negative. Such a line takes a discount
@@ -140,7 +151,7 @@ func ReadReceiptRefund(level uint8, e *event.SaleCompleted) *event.SaleCompleted
 		return e
 	}
 	if slices.ContainsFunc(e.Lines, func(l event.Line) bool { return l.Quantity < 0 && l.UnitPrice > 0 }) {
-		return e
+		return readNegatedRefund(level, e)
 	}
 	_, prices := indexSold(e.Lines)
 	read := *e

@@ -86,7 +86,7 @@ func (c *importCatalog) findFirstPool(location string) string {
 
 // listHolds returns what an open order wants of each shelf, by line. A bundle is replaced by its parts.
 func (c *importCatalog) listHolds(e *event.OrderPlaced, open []importbody.ImportLine) ([]importbody.ImportShortage, error) {
-	resolved, err := event.ResolveLinesWith(c.findProduct, e.Lines)
+	resolved, err := event.ResolveLinesWith(c.findProduct, e.Lines, e.Currency)
 	if err != nil {
 		return nil, err
 	}

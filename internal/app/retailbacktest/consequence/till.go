@@ -66,7 +66,7 @@ func (t *trial) followSale(c operators.Context, e *event.GoodsMoved, lacking int
 // may while a shard moves, the product's price stands in.
 func (t *trial) findSoldLine(c operators.Context, e *event.GoodsMoved) (_ event.Line, currency string) {
 	if sale := t.sale; sale != nil && sale.Receipt == e.Document && sale.Location == e.Location {
-		resolved, err := event.ResolveLines(c, t.stock.Products, sale.Lines)
+		resolved, err := event.ResolveLines(c, t.stock.Products, sale.Lines, sale.Currency)
 		for _, l := range trade.ListResolved(resolved, sale.Lines) {
 			if err == nil && l.Line.Line == e.Line && l.Line.SKU == e.SKU {
 				return l.Line, sale.Currency

@@ -35,6 +35,9 @@ func nameReportRow(subject, brand, location, origin string) string {
 
 func sumPrice(l event.Line) state.Decimal { return state.Decimal(l.Quantity) * l.UnitPrice }
 
+// roundDown rounds to a cent. All prices here are whole cents.
+func roundDown(amount state.Decimal) state.Decimal { return amount - amount%(state.One/100) }
+
 // spreadDiscounts sets what is paid for each line. No discount here exceeds its goods, and no two lines sell the same.
 func spreadDiscounts(lines []*line) {
 	var general, all state.Decimal
@@ -51,7 +54,7 @@ func spreadDiscounts(lines []*line) {
 	var running, taken state.Decimal
 	for _, l := range lines {
 		running += l.paid
-		share := general*running/all - taken
+		share := roundDown(general*running/all) - taken
 		l.paid -= share
 		taken += share
 	}
@@ -59,7 +62,7 @@ func spreadDiscounts(lines []*line) {
 
 // sumPaid returns what is paid for some units, which follow so many others.
 func (l *line) sumPaid(after, units int64) state.Decimal {
-	ofFirst := func(n int64) state.Decimal { return l.paid * state.Decimal(n) / state.Decimal(l.Quantity) }
+	ofFirst := func(n int64) state.Decimal { return roundDown(l.paid * state.Decimal(n) / state.Decimal(l.Quantity)) }
 	return ofFirst(after+units) - ofFirst(after)
 }
 

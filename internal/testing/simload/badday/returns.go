@@ -36,7 +36,7 @@ func (s *shop) returnUnits(p *purchase) {
 		return
 	}
 	l.returnedUnnamed += back.Quantity
-	back.UnitPrice = l.paid / state.Decimal(l.Quantity)
+	back.UnitPrice = roundDown(l.paid / state.Decimal(l.Quantity))
 	if s.oneIn(2) {
 		s.returnAtTill(p.buyer, back, store)
 	} else {
