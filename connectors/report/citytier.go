@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
+	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 )
 
@@ -77,4 +78,31 @@ func (c *census) findOnlineTier(place string) string {
 		}
 	}
 	return *c.onlineTier
+}
+
+// maxKnownAreas bounds the memory of a report.
+//
+// No limit: the tier of a further area is computed for each of its entries.
+const maxKnownAreas = 1 << 18
+
+// useDestinationTiers gives a journal's facts the tier of their order's destination, if their place has no tier.
+func (s *scan) useDestinationTiers(r operators.Reader) {
+	if !s.uses(byCityTier) {
+		return
+	}
+	tiers, known := readTierMap(r, s.locations), map[journal.Area]string{0: ""}
+	s.findMissingTier = func(string) string {
+		area := s.journal.area
+		name, isKnown := known[area]
+		if isKnown {
+			return name
+		}
+		if tier := tiers.findTier(area.Centre()); tier != 0 {
+			name = strconv.FormatInt(tier, 10)
+		}
+		if len(known) < maxKnownAreas {
+			known[area] = name
+		}
+		return name
+	}
 }

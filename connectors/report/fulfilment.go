@@ -36,7 +36,7 @@ func newFulfilmentMeasure(name, help string, place, otherSide dimension, limit s
 			hideFromBrands(newMeanAmount("cost_per_order", sumCost, sumServed, "cost ÷ served")),
 			newCount("rejections", sumRejections, "Events of the type order.rejected"),
 			newShare("rejection_rate", sumRejections, sumServed, "rejections ÷ served"),
-			newCount("promises", sumPromises, "Parcels, pickups and later failures of orders that have promised_by"),
+			newCount("promises", sumPromises, "Parcels, pickups and undelivered goods of orders that have promised_by"),
 			newCount("promises_kept", sumPromisesKept, "Parcels shipped and pickups ready on time"),
 			newShare("on_time", sumPromisesKept, sumPromises, "promises_kept ÷ promises"),
 		},
@@ -51,6 +51,9 @@ func newFulfilmentMeasure(name, help string, place, otherSide dimension, limit s
 			k := &fulfilmentCounter{place: place, counted: map[countedPart]bool{}}
 			s.addJournalScan(k.addEntry, journal.Decided, journal.Rejected, journal.Promised)
 			s.journal.canCountTotals = true
+			if place == byOrigin {
+				s.useDestinationTiers(r)
+			}
 			return nil, nil
 		},
 	}

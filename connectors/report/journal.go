@@ -34,7 +34,8 @@ type journalScan struct {
 	totals         *scan // that has those rows, if the totals are not the sums of the rows
 
 	fact    fact
-	entries int64 // read so far
+	entries int64        // read so far
+	area    journal.Area // of the entry
 
 	firstDay, lastDay int64 // that an entry's origin can have if a line is in the period
 	dates             map[int64]string
@@ -78,6 +79,7 @@ func (j *journalScan) wantsEntry(e *journal.Entry) bool {
 
 func (j *journalScan) readEntry(e *journal.Entry, lines []journal.Line) {
 	j.entries++
+	j.area = e.Area
 	j.fact[byOrigin], j.fact[byChannel], j.fact[byCurrency] = e.Origin, e.Channel, e.Currency
 	j.addEntry(j, e, lines)
 }

@@ -74,6 +74,7 @@ func (p *journalPass) readPage(page *journal.Page) {
 
 func (p *journalPass) flushScans() error {
 	for _, s := range p.scans {
+		s.journal.area = 0 // the facts of later passes have none
 		if s.journal.flush != nil {
 			s.journal.flush()
 		}

@@ -40,6 +40,7 @@ var netSales = &measure{
 			describeShared: func(j *journalScan, e *journal.Entry, l *journal.Line) { j.describePlaceAndDay(e, l, byOrigin) },
 			addToRow:       addTrade,
 		})
+		s.useDestinationTiers(r)
 		return nil, nil
 	},
 }

@@ -111,6 +111,7 @@ var unmetDemand = &measure{
 		} else {
 			s.warnIfOff(r, switchOfTrade)
 			s.addJournalScan(addFailedLines, journal.Decided)
+			s.useDestinationTiers(r)
 		}
 		catalogue := reference.Catalogue{Products: findBroadcast[event.Product](s, "products"),
 			Styles: findBroadcast[reference.Item](s, "styles")}
@@ -171,6 +172,9 @@ func newSalesMeasure(name, help string, place, otherSide dimension) *measure {
 				j.describePlaceAndDay(e, l, place)
 				j.setDay(l.Day) // where the goods left, for either side
 			})
+			if place == byOrigin {
+				s.useDestinationTiers(r)
+			}
 			return readSums(event.StatisticSales, "sums", place)(s, r)
 		},
 	}
@@ -201,6 +205,7 @@ var returns = &measure{
 			j.describePlaceAndDay(e, l, byFulfiller)
 			j.fact[byChannel], j.fact[byReason] = e.ReturnChannel, e.Reason
 		})
+		s.useDestinationTiers(r)
 		return readSums(event.StatisticReturns, "sums", byPlace)(s, r)
 	},
 }

@@ -45,6 +45,7 @@ type purchase struct {
 	parcels                          int
 	lines                            []*bookedLine
 	lastParcel                       []bookedPart
+	decisions                        int64
 }
 
 type bookedLine struct {
@@ -52,12 +53,31 @@ type bookedLine struct {
 	paid, shipped, returned int64
 	failed, mostFailed      int64
 	reserved                map[string]int64
+	received                map[string]receipt // by location, for the units that it has now
+
+	// Under the current promise.
+	givenUp  *givenUp
+	isBroken bool // the promise was counted for units that never shipped
+}
+
+// receipt is the decision that gave units to a location. The first has no time, since it excuses no delay.
+type receipt struct {
+	decision int64
+	at       state.Time
+}
+
+// givenUp is the location that has rejected or voided units of a line.
+type givenUp struct {
+	location string
+	decision int64
+	wasLate  bool
 }
 
 type bookedPart struct {
 	line     *bookedLine
 	location string
 	units    int64
+	blamed   string // where its promise was counted
 }
 
 func newBooks(parcel int64) *books {
@@ -74,7 +94,8 @@ func multiplyDivide(a, b, by int64) int64 {
 func (b *books) openPurchase(key string, p *purchase, lines []event.Line) *purchase {
 	for _, l := range lines {
 		if l.Quantity > 0 && l.UnitPrice >= 0 {
-			p.lines = append(p.lines, &bookedLine{Line: l, paid: l.Quantity * int64(l.UnitPrice), reserved: map[string]int64{}})
+			p.lines = append(p.lines, &bookedLine{Line: l, paid: l.Quantity * int64(l.UnitPrice), reserved: map[string]int64{},
+				received: map[string]receipt{}})
 		}
 	}
 	deduct := func(discount int64, from []*bookedLine) {
@@ -155,17 +176,11 @@ func (b *books) addToBoth(p *purchase, part bookedPart, at state.Time, isLater b
 	}
 }
 
-func (b *books) judge(p *purchase, part bookedPart, done state.Time, sign int64) {
-	if p.promised != 0 {
-		b.addToBoth(p, part, done, false, sums{"promises": sign, "promises_kept": sign * countIf(done <= p.promised)}, "promise", part.location)
-	}
-}
-
 func (p *purchase) listReserved(location string) (parts []bookedPart) {
 	for _, l := range p.lines {
 		for _, at := range slices.Sorted(maps.Keys(l.reserved)) {
 			if l.reserved[at] > 0 && cmp.Or(location, at) == at {
-				parts = append(parts, bookedPart{l, at, l.reserved[at]})
+				parts = append(parts, bookedPart{line: l, location: at, units: l.reserved[at]})
 			}
 		}
 	}
@@ -189,14 +204,15 @@ func (b *books) bookEvent(e state.Visitable, at state.Time, records []*operators
 		b.bookShipment(b.purchases[e.Order], "", at)
 	case *event.OrderProgress:
 		p := b.purchases[e.Order]
-		for _, part := range p.listReserved("") {
-			b.judge(p, part, at, 1)
-		}
+		b.judge(p, p.listReserved(""), at)
 		p.isReady = true
 	case *event.ShipmentVoided:
 		b.bookVoid(b.purchases[e.Order], at)
+	case *event.OrderCancelled:
+		b.bookCancellation(b.purchases[e.Order], at)
 	case *event.OrderRejected:
 		p := b.purchases[e.Order]
+		p.noteRejection(p.listReserved(e.Location), at)
 		for _, part := range p.listReserved(e.Location) {
 			b.addToBoth(p, part, at, false, sums{"rejections": 1}, "rejection")
 			b.addToBoth(p, part, at, true, sums{"units_filled": -part.units})
@@ -219,7 +235,7 @@ func (b *books) bookOrder(e *event.OrderPlaced, at state.Time) {
 	if p := b.purchases[e.Order]; p != nil { // a new version, with the same lines
 		p.promised = e.PromisedBy
 		for _, l := range p.lines {
-			l.failed = 0
+			l.failed, l.givenUp, l.isBroken = 0, nil, false
 		}
 		return
 	}
@@ -236,13 +252,13 @@ func (b *books) bookShipment(p *purchase, location string, at state.Time) {
 	for _, part := range p.lastParcel {
 		part.line.reserved[part.location] = 0
 		b.sell(p, part, at)
-		if !p.isReady {
-			b.judge(p, part, at, 1)
-		}
+	}
+	if !p.isReady {
+		b.judge(p, p.lastParcel, at)
 	}
 	for _, l := range p.lines {
 		if product := b.products[l.SKU]; product != nil && product.WithoutStock && l.shipped == 0 {
-			b.sell(p, bookedPart{l, "", l.Quantity}, at)
+			b.sell(p, bookedPart{line: l, location: "", units: l.Quantity}, at)
 		}
 	}
 }
@@ -250,13 +266,14 @@ func (b *books) bookShipment(p *purchase, location string, at state.Time) {
 // bookVoid takes back the order's only shipment.
 func (b *books) bookVoid(p *purchase, at state.Time) {
 	for _, part := range p.lastParcel {
-		b.judge(p, part, p.left, -1)
+		b.countPromise(p, part, p.left, -1)
+		part.line.giveUp(givenUp{location: part.location, decision: p.decisions})
 		part.units = -part.units
 		b.sell(p, part, at)
 	}
 	for _, l := range p.lines {
 		if l.shipped > 0 { // a fee
-			b.sell(p, bookedPart{l, "", -l.shipped}, at)
+			b.sell(p, bookedPart{line: l, location: "", units: -l.shipped}, at)
 		}
 	}
 }
@@ -264,7 +281,7 @@ func (b *books) bookVoid(p *purchase, at state.Time) {
 func (b *books) bookReceipt(e *event.SaleCompleted, at state.Time) {
 	p := b.openPurchase(e.Location+"/"+e.Receipt, &purchase{origin: e.Location, channel: e.Channel, currency: e.Currency}, e.Lines)
 	for _, l := range p.lines {
-		b.sell(p, bookedPart{l, e.Location, l.Quantity}, at)
+		b.sell(p, bookedPart{line: l, location: e.Location, units: l.Quantity}, at)
 	}
 	for _, l := range e.Lines {
 		if l.Quantity < 0 {
@@ -299,10 +316,10 @@ func (b *books) bookHistory(e *event.OrderImported, at state.Time) {
 	p := b.purchases[e.Order]
 	for _, l := range p.lines {
 		if e.Placed != nil {
-			b.sell(p, bookedPart{l, "", l.Quantity}, at)
+			b.sell(p, bookedPart{line: l, location: "", units: l.Quantity}, at)
 		} else {
-			b.sell(p, bookedPart{l, "", -l.Quantity}, p.placed)
-			b.sell(p, bookedPart{l, e.Shipped.Location, l.Quantity}, at)
+			b.sell(p, bookedPart{line: l, location: "", units: -l.Quantity}, p.placed)
+			b.sell(p, bookedPart{line: l, location: e.Shipped.Location, units: l.Quantity}, at)
 		}
 	}
 }
@@ -323,6 +340,8 @@ func (b *books) bookRecord(r *operators.Record, at state.Time) {
 // bookDecision needs an order without backorders, and a policy that does not price distance.
 func (b *books) bookDecision(e *event.AllocationDecided, at state.Time) {
 	p, isLater, units := b.purchases[e.Order], e.Attempt > 1, map[string]int64{}
+	var lost []bookedPart
+	p.decisions = e.Attempt
 	for _, decided := range e.Lines {
 		for _, part := range decided.Parts {
 			units[part.Location] += part.Quantity
@@ -334,7 +353,10 @@ func (b *books) bookDecision(e *event.AllocationDecided, at state.Time) {
 		}
 		l, failed := p.findLine(decided.Line), decided.Quantity
 		for _, reserved := range decided.Parts {
-			part, place := bookedPart{l, reserved.Location, reserved.Quantity}, b.locations[reserved.Location]
+			part, place := bookedPart{line: l, location: reserved.Location, units: reserved.Quantity}, b.locations[reserved.Location]
+			if l.reserved[part.location] == 0 {
+				l.received[part.location] = receipt{e.Attempt, at * state.Time(countIf(isLater))}
+			}
 			l.reserved[part.location] += part.units
 			failed -= part.units
 			cost := int64(place.HandlingCost)*units[part.location] + countIf(p.store == "")*(b.parcel+int64(place.ShippingCost))
@@ -343,13 +365,16 @@ func (b *books) bookDecision(e *event.AllocationDecided, at state.Time) {
 			b.addToBoth(p, part, at, isLater, sums{"served": 1, "splits": countIf(len(units) > 1)}, "served")
 			b.addToBoth(p, part, at, isLater, sums{"cost": cost}, "cost", part.location)
 		}
-		if failed > 0 {
-			b.bookFailure(p, bookedPart{l, p.store, failed}, isLater, at)
+		if part := (bookedPart{line: l, location: p.store, units: failed}); failed > 0 {
+			if isNew := b.bookFailure(p, part, isLater, at); isNew && isLater {
+				lost = append(lost, part)
+			}
 		}
 	}
+	b.breakPromise(p, lost, at, true)
 }
 
-func (b *books) bookFailure(p *purchase, part bookedPart, isLater bool, at state.Time) {
+func (b *books) bookFailure(p *purchase, part bookedPart, isLater bool, at state.Time) (isNew bool) {
 	if !isLater {
 		b.addToBoth(p, part, at, false, sums{"units": part.units})
 		b.addToBoth(p, part, at, false, sums{"orders": 1}, "order")
@@ -361,10 +386,9 @@ func (b *books) bookFailure(p *purchase, part bookedPart, isLater bool, at state
 		where["kind"] = "order"
 		b.add("unmet-demand", where, sums{"units": more, "enquiries": lines, "anonymous": lines * countIf(!p.hasBuyer)})
 		l.mostFailed = l.failed
-		if isLater && p.promised != 0 {
-			b.addToBoth(p, part, at, false, sums{"promises": 1}, "broken")
-		}
+		return true
 	}
+	return false
 }
 
 // sumFacts returns the rows that a question must have, by the joined values of their dimensions.

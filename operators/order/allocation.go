@@ -110,6 +110,8 @@ type Allocation struct {
 	Journal    operators.Out[journal.Batch]        `name:"trade.counted" since:"feature.TradeJournal"`
 	Fulfilment operators.Out[journal.Batch]        `name:"fulfilment.counted" since:"feature.TradeJournal"`
 	verdicts   operators.Table[orderrow.Verdict]   `name:"verdicts" lifetime:"Lifetime"`
+	delays     operators.Table[orderrow.Delay]     `name:"delays" lifetime:"Lifetime"` // by line
+	lapses     operators.Table[orderrow.Lapse]     `name:"lapses" lifetime:"Lifetime"` // by line and location
 
 	// For deadlines, and for people who step in.
 	Intervened      operators.In[event.OrderIntervened]  `call:"intervene" topic:"sales" key:"e.Order" opts:"after_backlog" since:"feature.Interventions"`

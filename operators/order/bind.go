@@ -55,12 +55,14 @@ func (o *Order) bindParts(a *Allocation) {
 		OrderChanged: a.OrderChanged, buyerKeys: a.buyerKeys, buyers: a.buyers}
 	o.reporter = reporter{call: c, Demand: a.Demand, Stated: a.Stated, PlaceObserved: a.PlaceObserved,
 		shippers: a.shippers, Sampled: a.Sampled, buyerKeys: a.buyerKeys, deliveries: a.deliveries,
+		decisions: a.decisions,
 		counter: counting.Counter{Rows: &o.rows, Deliveries: a.deliveries, Verdicts: a.verdicts,
+			Delays: a.delays, Lapses: a.lapses,
 			Writer: journal.Writer{Ports: a.returnBooker.Reports}}}
 	o.releaser = releaser{call: c, Unreserved: a.Unreserved, ReleaseStock: a.ReleaseStock,
 		SettleStock: a.SettleStock, AskBackorder: a.AskBackorder, ReleaseCapacity: a.ReleaseCapacity,
 		SettleCapacity: a.SettleCapacity, Released: a.Released, PlaceServed: a.PlaceServed, parcels: a.parcels,
-		expiryTimer: a.expiryTimer}
+		expiryTimer: a.expiryTimer, reporter: &o.reporter}
 	o.watcher = watcher{call: c, misses: a.misses, progress: a.progress, expiryTimer: a.expiryTimer}
 
 	o.requester = requester{call: c, AskStock: a.AskStock, HoldStock: a.HoldStock, DecideStock: a.DecideStock,
@@ -79,11 +81,11 @@ func (o *Order) bindParts(a *Allocation) {
 	o.saga = saga{call: c, notifier: &o.notifier, requester: &o.requester, planner: &o.planner,
 		decision: &o.decision, Resume: a.Resume, orderTimer: a.orderTimer, steps: &a.steps}
 
-	o.matcher = matcher{call: c, documentLog: &a.documentLog}
+	o.matcher = matcher{call: c, documentLog: &a.documentLog, removals: a.removals}
 	o.versionLog = versionLog{call: c, sentLines: a.sentLines, parking: &a.parking, documentLog: &a.documentLog,
 		documents: a.documents, versions: a.versions}
 	o.canceller = canceller{call: c, totals: &o.totals, notifier: &o.notifier, releaser: &o.releaser,
-		matcher: &o.matcher, removals: a.removals}
+		matcher: &o.matcher, reporter: &o.reporter}
 	o.handover = handover{call: c, changes: &o.changes, releaser: &o.releaser, saga: &o.saga,
 		versionLog: &o.versionLog, canceller: &o.canceller, documentLog: &a.documentLog, AskHandover: a.AskHandover,
 		HandOver: a.HandOver, MoveStock: a.MoveStock, documents: a.documents}
@@ -91,7 +93,7 @@ func (o *Order) bindParts(a *Allocation) {
 		Services: a.Services}
 	o.editor = editor{call: c, totals: &o.totals, changes: &o.changes, notifier: &o.notifier, releaser: &o.releaser,
 		saga: &o.saga, matcher: &o.matcher, handover: &o.handover, rejections: a.rejections, versions: a.versions,
-		removals: a.removals, promiseTimer: a.promiseTimer, watcher: &o.watcher}
+		removals: a.removals, promiseTimer: a.promiseTimer, watcher: &o.watcher, reporter: &o.reporter}
 	o.picking = picking{call: c, changes: &o.changes, reporter: &o.reporter, releaser: &o.releaser,
 		consignments: &o.consignments, watcher: &o.watcher, progress: a.progress}
 	o.shipping = shipping{call: c, totals: &o.totals, changes: &o.changes, notifier: &o.notifier,
@@ -110,7 +112,7 @@ func (o *Order) bindParts(a *Allocation) {
 		watcher: &o.watcher, picking: &o.picking}
 	o.enforcer = enforcer{watcher: &o.watcher, changes: &o.changes, mover: &o.mover, parking: &a.parking, Alert: a.Alert,
 		AlertRegistered: a.AlertRegistered, PlaceServed: a.PlaceServed, PlaceObserved: a.PlaceObserved}
-	o.pastSales = pastSales{call: c, marks: &a.Marks, writer: &o.reporter.counter.Writer}
+	o.pastSales = pastSales{call: c, marks: &a.Marks, counter: &o.reporter.counter}
 	o.importer = importer{call: c, totals: &o.totals, changes: &o.changes, sales: &o.pastSales,
 		notifier: &o.notifier, reporter: &o.reporter, matcher: &o.matcher, placer: &o.placer, returns: &o.returns,
 		parking: &a.parking, documentLog: &a.documentLog, returnBooker: &a.returnBooker, TotalsAdded: a.TotalsAdded,

@@ -2,7 +2,6 @@ package order
 
 import (
 	"slices"
-	"sort"
 
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
@@ -11,7 +10,6 @@ import (
 	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
-	"anabranch.dev/state"
 )
 
 // canceller cancels the units of a decided order that have not shipped.
@@ -20,9 +18,8 @@ type canceller struct {
 	totals   *totalSender
 	notifier *notifier
 	releaser *releaser
+	reporter *reporter
 	matcher  *matcher
-
-	removals operators.Table[Removal]
 }
 
 // applyCancel cancels unshipped units: backordered first, then reserved, newest first, then failed
@@ -34,14 +31,20 @@ func (cn *canceller) applyCancel(p *intake.Parked) error {
 	}
 	u, sum, released := cn.releaser.newReleaseBatch(), cn.totals.newTotal(trade.OutcomeCancelled), cn.totals.newTotal(trade.OutcomeReleased)
 	var cancelled, changed []event.Line
+	var unqueued []int64 // the lines that lose backordered units
+	// A discount that an edit has added after the shipment is still open, but the shipped goods keep their share of it.
+	keepsDiscounts := len(p.Lines) == 0 && cn.level >= feature.LineIdentity && cn.rows.IsEdited() && cn.isPartlyShipped()
 	for i := range lines {
 		l := &lines[i]
+		if keepsDiscounts && l.UnitPrice < 0 {
+			continue
+		}
 		left := l.Quantity - l.Shipped - l.Cancelled
 		units := given[i].Quantity
 		if len(p.Lines) == 0 {
 			units = left
 		} else if cn.rows.IsEdited() {
-			units -= cn.takeRemoved(l.SKU, units, p.Time)
+			units -= cn.matcher.takeRemoved(l.SKU, units, p.Time)
 		}
 		if p.IfOpen {
 			units = min(units, left)
@@ -58,6 +61,9 @@ func (cn *canceller) applyCancel(p *intake.Parked) error {
 		sum.addLine(units, given[i].UnitPrice, l.Decimals)
 		if cn.head.ReadExtras().WithoutStock {
 			cancelled = l.AppendNotice(cancelled, units, given[i].UnitPrice)
+		}
+		if l.Backordered > 0 {
+			unqueued = append(unqueued, l.Line)
 		}
 		bought := units
 		units -= cn.releaser.cancelBackorder(l, units) + orderrow.TakeUnits(&l.Unshipped, units)
@@ -77,6 +83,7 @@ func (cn *canceller) applyCancel(p *intake.Parked) error {
 		return operators.Rejectf(CodeCancelExceeds, "nothing is left to cancel")
 	}
 
+	cn.reporter.noteCancellation(u, unqueued, p.Time)
 	u.releaseParts(reasonCancelled)
 	if err := checkMatchedWorth(cn.limits(), given); err != nil {
 		return err
@@ -87,46 +94,11 @@ func (cn *canceller) applyCancel(p *intake.Parked) error {
 	return cn.notifier.notifyCustomer(p, "order.cancelled", changed)
 }
 
-// takeRemoved returns how many units of a cancellation were removed by edits that overtook it.
-// Each removed unit counts for one cancellation.
-func (cn *canceller) takeRemoved(sku string, units int64, cancelled state.Time) (got int64) {
-	var rows []string
-	from, found, isStepped := "", int64(0), cn.level >= feature.SteppedScans
-	if isStepped {
-		from = orderrow.DemandRow(sku, cn.findEditSince(sku, cancelled))
-	}
-	cn.removals.ScanFrom(cn.c, orderrow.DemandPrefix(sku), from, func(row string, r *Removal) bool {
-		if r.Time >= cancelled {
-			rows, found = append(rows, row), found+r.Units
-		}
-		return !isStepped || found < units
-	})
-	for _, row := range rows {
-		r, _ := cn.removals.Get(cn.c, row)
-		got += orderrow.TakeUnits(&r.Units, units-got)
-		if r.Units == 0 && isStepped {
-			cn.removals.Delete(cn.c, row)
-		} else {
-			cn.removals.Set(cn.c, row, r)
-		}
-	}
-	return got
-}
-
-// findEditSince returns the number of the first edit from which on all removals of an SKU are at or after a time. Edits
-// are numbered in the order of their times, so it can bisect them.
-func (cn *canceller) findEditSince(sku string, at state.Time) int64 {
-	version := cn.rows.ReadVersion()
-	return int64(sort.Search(int(version.Edits)+1, func(edit int) bool {
-		_, r := operators.Seek(cn.c, cn.removals, orderrow.DemandPrefix(sku), orderrow.DemandRow(sku, int64(edit)))
-		return r == nil || r.Time >= at
-	}))
-}
-
-// CodeOrderCancelled refuses a version of an order whose remainder is cancelled, unless it says reopen.
+// CodeOrderCancelled refuses a version of a cancelled order, unless it says reopen.
 //
-// Dead letter: An order is placed or edited after its unshipped units have all been cancelled.
-// Remedy: To place the order again, set `reopen`.
+// Dead letter: An order is placed or edited after all its units have been cancelled. Or an edit adds goods to a partly
+// shipped order, and is dated before the cancellation of the order's last open units.
+// Remedy: To place the order again, set `reopen`. To add goods to a partly shipped order, use a new `time`.
 const CodeOrderCancelled = "order_cancelled"
 
 // isCancelled reports whether cancellations have taken all that was not shipped. A fee that is left over does not count.
@@ -138,10 +110,20 @@ func isCancelled(lines []*orderrow.Line) bool {
 		!slices.ContainsFunc(lines, func(l *orderrow.Line) bool { return l.Quantity > l.Shipped+l.Cancelled })
 }
 
+// isPartlyShipped reports whether the customer has got any of the order, if only a gift card.
+func (c *call) isPartlyShipped() bool {
+	if c.level < feature.LineIdentity {
+		return c.rows.HasShipped()
+	}
+	return slices.ContainsFunc(c.rows.ListLines(nil), func(l *orderrow.Line) bool {
+		return l.Shipped > 0 && l.UnitPrice >= 0
+	})
+}
+
 // refuseCancelled refuses an order that is placed again after its cancellation. If part of it has shipped, the
 // same order is still a duplicate.
 func (cn *canceller) refuseCancelled() error {
-	if !isCancelled(cn.rows.ListLines(nil)) || cn.rows.HasShipped() {
+	if !isCancelled(cn.rows.ListLines(nil)) || cn.isPartlyShipped() {
 		return nil
 	}
 	return rejectCancelled(cn.c.Key())

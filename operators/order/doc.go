@@ -41,7 +41,8 @@
 // sentlines.go completes an order that arrives as one row for each line.
 // quote.go runs steps 1 to 6 without storing or sending anything.
 // imported.go takes in what another system has sold and served, and pastsales.go counts it in the reports.
-// match.go finds the lines that a later event means. coupons.go gives the coupons of a void order back.
+// pairlines.go pairs an order's lines with those of a new version. promises.go says who answers for a broken promise.
+// match.go and renumbered.go find the lines that a later event means. coupons.go gives the coupons of a void order back.
 //
 // # States
 //

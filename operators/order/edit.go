@@ -15,7 +15,8 @@ import (
 	"anabranch.dev/state"
 )
 
-// Removal is the uncancelled units of an SKU that one edit took off the order.
+// Removal is the uncancelled units that one edit took off a line. Below feature.LineIdentity it covers all lines
+// of an SKU.
 type Removal struct {
 	Time  state.Time `v:"time"` // of the edit
 	Units int64      `v:"units"`
@@ -27,6 +28,7 @@ type editor struct {
 	totals   *totalSender
 	changes  *changeLog
 	notifier *notifier
+	reporter *reporter
 	releaser *releaser
 	saga     *saga
 	matcher  *matcher
@@ -62,7 +64,6 @@ func (ed *editor) applyEdit(p *intake.Parked) error {
 	if err != nil {
 		return err
 	}
-	keepShipped(edits)
 	b := editBatch{releaseBatch: ed.releaser.newReleaseBatch(), removals: ed.removals, edit: p, released: ed.totals.newTotal(trade.OutcomeReleased)}
 	var before, after worthSum
 	for i := range edits {
@@ -78,17 +79,27 @@ func (ed *editor) applyEdit(p *intake.Parked) error {
 	}
 	ed.rows.NoteRemovedBundles(p.Lines, ed.limits().removedParts)
 	numberLines(edits)
+	if ed.level >= feature.LineIdentity {
+		noteSenderNumbers(edits)
+	}
 	waits := false
 	for i := range edits {
 		l := &edits[i].line
 		ed.rows.SetLine(l)
 		ed.rows.AddDemand(l, l.Quantity-l.Accounted(), false)
+		if ed.level >= feature.LineIdentity {
+			b.recordRemoval(nameRemovals(l), edits[i].removed)
+		}
 		waits = waits || l.Backordered > 0
 	}
 	if waits && t.PromisedBy != ed.head.PromisedBy {
 		ed.promiseTimer.Set(ed.c, timerPromise, cmp.Or(t.PromisedBy, ed.c.LogTime()+WaitLifetime))
 	}
 	ed.head.Lines = int64(len(edits))
+	ed.reporter.noteCancellation(b.releaseBatch, b.unqueued, p.Time)
+	if !t.HasDestination(ed.head.Destination) {
+		ed.reporter.counter.KeepArea(ed.c)
+	}
 	ed.watcher.notePromise(t.PromisedBy)
 	ed.head.StoreTerms(&t)
 	b.releaseParts(reasonCancelled)
@@ -121,53 +132,30 @@ func (ed *editor) applyEdit(p *intake.Parked) error {
 	)
 }
 
-// listEdits pairs the order's lines with those of a new version. Goods and lines without stock are never a pair.
+// listEdits pairs the order's lines with those of a new version. It refuses the version of a cancelled order.
 func (ed *editor) listEdits(p *intake.Parked) ([]lineEdit, error) {
 	lines := ed.rows.CopyLines()
+	isClosed := false // some units have shipped, and a cancellation after this version has ended the others
 	switch cancelled := isCancelled(ed.rows.ListLines(nil)); {
 	case ed.head.IsReservation():
 		renewLines(lines)
 	case cancelled && p.Edit.Reopen:
 		ed.reopenLines(lines, p)
+	case cancelled && ed.level >= feature.LineIdentity && ed.isPartlyShipped():
+		isClosed = p.Time < ed.matcher.documentLog.LatestCancellation(ed.c)
 	case cancelled:
 		return nil, operators.Rejectf(CodeOrderCancelled, "nothing is left to edit")
 	}
-	wanted := trade.ListResolved(nil, p.Lines)
-	if ed.level >= feature.Bundles {
-		resolved, err := event.ResolveLines(ed.c, ed.Products, p.Lines)
-		if err != nil {
-			return nil, err
-		}
-		if resolved != nil {
-			wanted = resolved
-		}
-		if ed.head.ReadExtras().Bundles {
-			wanted = ed.matcher.keepRecipes(wanted, p.Lines)
-		}
+	if ed.level < feature.LineIdentity {
+		return ed.listLegacyEdits(lines, p.Lines)
 	}
-	for _, w := range wanted { // the order's own recipes may have more of a part than the product's
-		if err := checkMatchedUnits(ed.limits(), []event.Line{w.Line}); err != nil {
-			return nil, err
-		}
+	edits, err := ed.pairVersion(lines, p.Lines)
+	if isClosed && slices.ContainsFunc(edits, lineEdit.addsGoods) {
+		return nil, operators.Rejectf(CodeOrderCancelled,
+			"the edit adds goods, but the order's unshipped units were cancelled at a later time; "+
+				"if the goods are still wanted, resend the edit with a new time")
 	}
-	var edits []lineEdit
-	for _, withoutStock := range []bool{false, true} {
-		edits = append(edits, pairLines(
-			slices.DeleteFunc(slices.Clone(lines), func(l orderrow.Line) bool { return l.WithoutStock != withoutStock }),
-			slices.DeleteFunc(slices.Clone(wanted), func(w event.ResolvedLine) bool { return w.WithoutStock != withoutStock }))...)
-	}
-	slices.SortStableFunc(edits, func(a, b lineEdit) int { return cmp.Compare(uint64(a.line.Line-1), uint64(b.line.Line-1)) }) // new ones last
-	for i := range edits {
-		e := &edits[i]
-		if was := e.line.Bundle; was != nil && e.want.Bundle != nil && e.line.Shipped > 0 && ed.level >= feature.WideSums {
-			e.want.Bundle = new(*e.want.Bundle)
-			e.want.Bundle.UnitPrice = was.UnitPrice // the part keeps its own price, and with that its share
-		}
-		if e.want.SKU != "" {
-			ed.head.MarkLine(&e.line, &e.want)
-		}
-	}
-	return edits, nil
+	return edits, err
 }
 
 // checkMove reports whether new terms have what is reserved decided again. That is so if the store or

@@ -1,6 +1,7 @@
 package order
 
 import (
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
@@ -15,6 +16,7 @@ type editBatch struct {
 	released        total
 	ordered, failed event.TotalsAdded // signed
 	added, removed  []event.Line
+	unqueued        []int64 // the lines that have lost backordered units
 }
 
 // editLine sets a line's quantity and price. Units that need an attempt are left unaccounted.
@@ -30,11 +32,18 @@ func (b *editBatch) editLine(e *lineEdit) error {
 	fewer := max(0, l.Quantity-e.want.Quantity)
 	fewer -= orderrow.TakeUnits(&l.Cancelled, fewer)
 	l.Substituted = min(l.Substituted, l.Cancelled)
-	b.recordRemoval(l.SKU, fewer)
+	l.Cancelled += e.inherited
+	e.removed = fewer
+	if b.level < feature.LineIdentity {
+		b.recordRemoval(l.SKU, fewer)
+	}
 	for _, bucket := range []*int64{&l.Failed, &l.Expired, &l.Unshipped} {
 		fewer -= orderrow.TakeUnits(bucket, fewer)
 	}
 	fewer -= b.cancelBackorder(l, fewer)
+	if l.Backordered < before.Backordered {
+		b.unqueued = append(b.unqueued, l.Line)
+	}
 	b.released.addLine(b.takeParts(l, fewer, true, anyPart), l.UnitPrice, l.Decimals)
 	l.AddFormer(b.c, b.taken, false)
 	// The next attempt counts the failed units anew.
@@ -56,9 +65,9 @@ func (b *editBatch) editLine(e *lineEdit) error {
 	return nil
 }
 
-func (b *editBatch) recordRemoval(sku string, units int64) {
+func (b *editBatch) recordRemoval(name string, units int64) {
 	if units > 0 {
-		row := orderrow.DemandRow(sku, b.edit.Edit.Number)
+		row := orderrow.DemandRow(name, b.edit.Edit.Number)
 		r, _ := b.removals.Get(b.c, row)
 		b.removals.Set(b.c, row, Removal{Time: b.edit.Time, Units: r.Units + units})
 	}

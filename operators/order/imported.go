@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/statistics/journal"
 )
 
 // This file takes in orders that another system has served. Nothing is decided or published for them, and no stock
@@ -159,7 +160,7 @@ func (im *importer) bookDocument(p *intake.Parked, known bool) error {
 	case p.WithoutOrder:
 		goods := trade.ListPositiveGoods(trade.ReadLoneRefund(im.level, p.Lines))
 		trade.EmitGoodsTotal(c, im.TotalsAdded, p.Currency, trade.OutcomeReturned, goods)
-		im.returnBooker.countReturn(c, p, p.Location, p.Channel, p.Currency, goods)
+		im.returnBooker.countReturn(c, p, journal.Sale{Origin: p.Location, Channel: p.Channel}, p.Currency, goods)
 		return nil
 	case !known:
 		return operators.Rejectf(CodeOrderUnknown, "order %s has not been imported", c.Key())

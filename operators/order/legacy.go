@@ -141,6 +141,6 @@ func (rt *orderReturns) bookLegacyRefund(p *intake.Parked, lines []orderrow.Line
 	if isLive {
 		rt.reporter.observeRefund(listed)
 	}
-	rt.returnBooker.countReturn(rt.c, p, rt.head.Location, rt.head.Channel, rt.head.Currency, goods)
+	rt.returnBooker.countReturn(rt.c, p, rt.reporter.counter.DescribeSale(rt.c), rt.head.Currency, goods)
 	return rt.notifier.notifyCustomer(p, "return.received", listed)
 }

@@ -18,6 +18,7 @@ import (
 type matcher struct {
 	*call
 	documentLog *intake.DocumentLog
+	removals    operators.Table[Removal]
 }
 
 // matchLines returns the order lines that an event names, or all, in row order, with the event's
@@ -39,9 +40,13 @@ func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []e
 	lines = make([]orderrow.Line, 0, len(p.Lines))
 	given, bySKU := m.readSigns(p)
 	bySKU = bySKU || m.rows.Head.ReadExtras().Bundles
+	isEdited := m.rows.IsEdited()
+	if isEdited && m.level >= feature.LineIdentity {
+		given = m.identifyLines(given, p)
+	}
 	if bySKU {
 		given, err = m.spreadDocument(orderrow.ExpandBundles(m.level, &m.rows, given, p.Kind), p)
-	} else if m.rows.IsEdited() {
+	} else if isEdited && m.level < feature.LineIdentity {
 		m.resolveLines(given)
 	}
 	if err != nil {
@@ -130,7 +135,8 @@ func (m *matcher) spreadLines(given []event.Line, kind string) (spread []event.L
 		bySKU[l.SKU] = append(bySKU[l.SKU], i)
 	}
 	isLikeReceipt := kind == intake.KindReturned && m.level >= feature.SpreadDiscounts
-	if isLikeReceipt {
+	keepsBundles := kind == intake.KindCancelled && m.level >= feature.LineIdentity
+	if isLikeReceipt || keepsBundles {
 		bySKU = money.IndexReturnable(lines)
 	}
 	blender := money.Blender{Level: m.level, Rows: &m.rows}
@@ -167,7 +173,8 @@ func (m *matcher) spreadLines(given []event.Line, kind string) (spread []event.L
 		for _, to := range bySKU[g.SKU] {
 			// A discount may name the SKU that it is for. Only its sign tells it from a fee.
 			hasOtherSign := isLikeReceipt && (lines[to].UnitPrice < 0) != (lines[first[i]].UnitPrice < 0)
-			if lines[to].WithoutStock == lines[first[i]].WithoutStock && !hasOtherSign {
+			leavesBundle := keepsBundles && lines[first[i]].Bundle != nil && lines[to].Bundle == nil
+			if lines[to].WithoutStock == lines[first[i]].WithoutStock && !hasOtherSign && !leavesBundle {
 				fill(g, to)
 			}
 		}
@@ -175,17 +182,4 @@ func (m *matcher) spreadLines(given []event.Line, kind string) (spread []event.L
 	}
 	spread = slices.DeleteFunc(found, func(l event.Line) bool { return l.Quantity == 0 })
 	return spread, checkMatchedUnits(m.limits(), spread)
-}
-
-// resolveLines corrects the line numbers of an event about an edited order, whose sender may
-// count differently by now. A number with another SKU, or of a removed line, means the SKU's
-// first line that the event does not name.
-func (m *matcher) resolveLines(given []event.Line) {
-	for _, e := range pairLines(m.rows.CopyLines(), trade.ListResolved(nil, given)) {
-		if e.want.SKU != "" {
-			given[0] = e.want.Line
-			given[0].Line = e.line.Line // 0, which no line has, if there is none
-			given = given[1:]
-		}
-	}
 }

@@ -28,6 +28,7 @@ type reporter struct {
 	Sampled       operators.Out[event.OrderSampled]
 	buyerKeys     operators.Table[BuyerKey]
 	deliveries    operators.Table[orderrow.Deliveries]
+	decisions     operators.Table[Explanation]
 	counter       counting.Counter
 }
 
@@ -91,10 +92,14 @@ func (rp *reporter) observeShipment(s *shipment) {
 			}
 		}
 	}
+	received := map[string]state.Time{}
+	for _, h := range rp.listSenders(s) {
+		received[h.Location] = h.Received
+	}
 	for _, location := range rp.noteShippers(s.sent.listChanged(), 1) {
 		// When a pickup is collected is up to its customer, and a place that steps in for another was given no time to keep.
 		if rp.head.ReadExtras().Pickup == nil && !slices.Contains(s.withoutParcel, location) {
-			rp.observeDeadline(location, attempts[location], 0, s.p.Time)
+			rp.observeDeadlineSince(location, attempts[location], received[location], s.p.Time)
 		}
 	}
 }
@@ -102,11 +107,25 @@ func (rp *reporter) observeShipment(s *shipment) {
 // observeDeadline tells a place whether it had a parcel shipped or a pickup ready in time, if there was a time to keep.
 // That is the time of the attempt which has reserved the goods. began is when the place could first work on them, or 0 if that is not known.
 func (rp *reporter) observeDeadline(location string, attempt int64, began, done state.Time) {
+	if rp.shared.load().scoresOn {
+		rp.observeDeadlineSince(location, attempt, max(began, rp.findReceipt(attempt)), done)
+	}
+}
+
+// observeDeadlineSince is [reporter.observeDeadline] for a caller that knows when the place got the goods.
+func (rp *reporter) observeDeadlineSince(location string, attempt int64, began, done state.Time) {
+	if due := rp.findScoredDeadline(location, attempt, began); due != 0 {
+		rp.PlaceObserved.Emit(rp.c, location, event.ObserveCase(event.ObservedDeadline, done > due))
+	}
+}
+
+// findScoredDeadline returns the time by which a place's score is judged, or 0 if there is none.
+func (rp *reporter) findScoredDeadline(location string, attempt int64, began state.Time) state.Time {
 	if !rp.shared.load().scoresOn {
-		return
+		return 0
 	}
 	if rp.rows.ReadProgress(location).Blamed >= max(1, attempt) { // it has counted as late already
-		return
+		return 0
 	}
 	due, rows := rp.head.PromisedBy, orderrow.AttemptRow(attempt)
 	if rp.level < feature.SteppedScans || attempt == 0 { // the last of all attempts counts
@@ -124,9 +143,13 @@ func (rp *reporter) observeDeadline(location string, attempt int64, began, done 
 		}
 	})
 	// A place is not to blame for a time that had passed when it got the order.
-	if due > max(rp.head.Placed, began) && (rp.head.Attempt == 1 || due > rp.head.Started) {
-		rp.PlaceObserved.Emit(rp.c, location, event.ObserveCase(event.ObservedDeadline, done > due))
+	if rp.level < feature.BrokenPromises && rp.head.Attempt != 1 {
+		began = max(began, rp.head.Started)
 	}
+	if due <= max(rp.head.Placed, began) {
+		return 0
+	}
+	return due
 }
 
 // observeRefund counts returned lines against the places that sent them, wherever they came back.

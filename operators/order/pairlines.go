@@ -6,71 +6,158 @@ import (
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
-	"anabranch.dev/state"
+	"anabranch.dev/operators/order/trade"
 )
 
 // lineEdit is a line as it is, and what the new version wants of it.
 type lineEdit struct {
 	line orderrow.Line      // without a number if it is new
 	want event.ResolvedLine // zero if the line is removed
+
+	sentAs    int64 // the sender's number in the last version that lists the line
+	inherited int64 // cancelled units that the line takes over from another
+	removed   int64 // uncancelled units that the edit has taken off the line
 }
 
-// pairLines pairs lines by number and SKU, then by SKU alone: many shops renumber the lines after
-// a removed one.
-func pairLines(lines []orderrow.Line, wanted []event.ResolvedLine) []lineEdit {
-	unpaired := make(map[int64]event.ResolvedLine, len(wanted))
-	for _, w := range wanted {
-		unpaired[w.Line.Line] = w
+func (e lineEdit) addsGoods() bool {
+	return !e.line.WithoutStock && e.want.Quantity-e.inherited > e.line.Quantity
+}
+
+// sentItem is a line of a new version.
+type sentItem struct {
+	itemID
+	line     event.Line
+	resolved []event.ResolvedLine // by today's master data
+}
+
+// editList collects the edits of one version: first one for each line of the order, and then the new lines.
+type editList struct {
+	level     uint8
+	edits     []lineEdit
+	positions map[int64]int // of the order's lines, by number
+	last      int64         // the highest number among the wanted lines
+}
+
+// pairVersion pairs the order's lines with those of a new version. lines is a copy of the order's lines, from which a
+// reopening may have taken units.
+func (ed *editor) pairVersion(lines []orderrow.Line, version []event.Line) ([]lineEdit, error) {
+	resolved, err := event.ResolveLines(ed.c, ed.Products, version)
+	if err != nil {
+		return nil, err
 	}
-	edits, bySKU := make([]lineEdit, len(lines)), map[string][]int{}
+	resolved = trade.ListResolved(resolved, version)
+	list := editList{level: ed.level, positions: make(map[int64]int, len(lines))}
 	for i, l := range lines {
-		edits[i].line = l
-		switch w := unpaired[l.Line]; {
-		case l.Quantity == 0: // last choice: it holds nothing
-		case w.SKU == l.SKU:
-			edits[i].want = w
-			delete(unpaired, l.Line)
+		list.edits, list.positions[l.Line] = append(list.edits, lineEdit{line: l, sentAs: l.FindSenderNumber()}), i
+	}
+	for _, w := range resolved {
+		list.last = max(list.last, w.Line.Line)
+	}
+	stored := listItems(ed.rows.ListLines(nil))
+	bundles := indexBundles(stored)
+	sent := listSentItems(version, resolved, bundles)
+	for i, partner := range pairItems(stored, sent) {
+		switch s := &sent[i]; {
+		case s.kind.bundle != "" && partner != unpaired:
+			list.addBundle(s, &stored[partner], bundles[s.kind.bundle])
+		case s.kind.bundle != "":
+			list.addBundle(s, nil, bundles[s.kind.bundle])
+		case partner != unpaired:
+			list.addWanted(s.resolved[0], stored[partner].lines[0])
 		default:
-			bySKU[l.SKU] = append(bySKU[l.SKU], i)
+			list.addWanted(s.resolved[0], nil)
 		}
 	}
-	for i, l := range lines {
-		if l.Quantity == 0 {
-			bySKU[l.SKU] = append(bySKU[l.SKU], i)
-		}
-	}
-	for _, w := range wanted {
-		if _, open := unpaired[w.Line.Line]; !open {
+	edits := list.edits
+	for i := range edits {
+		e := &edits[i]
+		if e.want.SKU == "" {
 			continue
 		}
-		if free := bySKU[w.SKU]; len(free) > 0 {
-			edits[free[0]].want, bySKU[w.SKU] = w, free[1:]
-			continue
+		// The order's own recipes may have more of a part than the product's.
+		if err := checkMatchedUnits(ed.limits(), []event.Line{e.want.Line}); err != nil {
+			return nil, err
 		}
-		edits = append(edits, lineEdit{line: orderrow.Line{SKU: w.SKU, Decimals: w.Decimals}, want: w})
+		ed.head.MarkLine(&e.line, &e.want)
 	}
-	return edits
+	separateRemovedBundles(edits)
+	keepShipped(edits)
+	keepCancelled(edits)
+	return edits, nil
 }
 
-// keepShipped raises wanted quantities to what has shipped. The excess counts towards other lines
-// of the SKU, so that merging or splitting lines sends nothing twice. The lines note what is left of it.
-func keepShipped(edits []lineEdit) {
-	excess, raised := map[string]int64{}, make([]int64, len(edits))
-	for i := range edits {
-		e := &edits[i]
-		raised[i] = max(0, e.line.Shipped-e.want.Quantity)
-		excess[e.line.SKU] += raised[i]
-		e.want.Quantity = max(e.want.Quantity, e.line.Shipped)
+// addWanted gives a wanted line to a line of the order, or with nil to a new line.
+func (list *editList) addWanted(want event.ResolvedLine, to *orderrow.Line) {
+	at := len(list.edits)
+	if to == nil {
+		list.edits = append(list.edits, lineEdit{line: orderrow.Line{SKU: want.SKU, Decimals: want.Decimals}})
+	} else {
+		at = list.positions[to.Line]
 	}
-	for i := range edits {
-		e := &edits[i]
-		excess[e.line.SKU] -= orderrow.TakeUnits(&e.want.Quantity, min(excess[e.line.SKU], e.want.Quantity-e.line.Shipped))
+	e := &list.edits[at]
+	e.want, e.sentAs = want, want.Line.Line
+	if want.Bundle != nil {
+		e.sentAs = want.Bundle.Line
 	}
-	for i := range edits {
-		l := &edits[i].line
-		l.Excess = min(raised[i], excess[l.SKU])
-		excess[l.SKU] -= l.Excess
+}
+
+// listSentItems divides the resolved lines among the lines of a version. What the order has as a bundle stays one,
+// even if the product has changed.
+func listSentItems(version []event.Line, resolved []event.ResolvedLine, bundles map[string]*item) (sent []sentItem) {
+	for _, g := range version {
+		first, n := resolved[0], 1
+		for n < len(resolved) && first.Bundle != nil && resolved[n].Bundle != nil && resolved[n].Bundle.Line == g.Line {
+			n++
+		}
+		kind := newLineKind(g.SKU, g.UnitPrice, first.WithoutStock, nil)
+		if first.Bundle != nil || bundles[g.SKU] != nil && g.UnitPrice >= 0 {
+			kind = lineKind{bundle: g.SKU}
+		}
+		sent = append(sent, sentItem{itemID{kind, g.Line, g.UnitPrice, g.Quantity}, g, resolved[:n]})
+		resolved = resolved[n:]
 	}
+	return sent
+}
+
+// pairItems returns the position of each sent item's stored item, or unpaired. A price is stronger evidence than a
+// number, because many shops renumber the lines after a removed one.
+func pairItems(stored []item, sent []sentItem) []int {
+	p := newPairing(len(stored), len(sent))
+	storedIf := func(takesPart func(*item) bool) describer {
+		return func(i int) (itemID, bool) { return stored[i].itemID, takesPart(&stored[i]) }
+	}
+	anySent := func(i int) (itemID, bool) { return sent[i].itemID, true }
+	isOrdered := func(it *item) bool { return it.quantity > 0 }
+	for _, e := range []evidence{
+		sameNumber | samePrice | sameQuantity, samePrice | sameQuantity, sameNumber | samePrice, samePrice,
+	} {
+		p.pairBy(e, storedIf(isOrdered), anySent)
+	}
+	// A version may list units that were shipped although they were not ordered.
+	p.pairBy(samePrice, storedIf(func(it *item) bool { return !it.isRemoved() }), anySent)
+	p.pairBy(sameNumber, storedIf(isOrdered), anySent)
+
+	// What is left has another price and another number. If the old number has gone and the new number is unknown, the
+	// sender has replaced the line. The new line must then not inherit cancelled or shipped units.
+	wasUsed, isUsed := map[int64]bool{}, map[int64]bool{}
+	for i := range stored {
+		wasUsed[stored[i].number] = wasUsed[stored[i].number] || isOrdered(&stored[i])
+	}
+	for i := range sent {
+		isUsed[sent[i].number] = true
+	}
+	p.pairBy(sameKind, storedIf(isOrdered), func(i int) (itemID, bool) {
+		return sent[i].itemID, wasUsed[sent[i].number]
+	})
+	p.pairBy(sameKind, storedIf(func(it *item) bool {
+		hasEnded := slices.ContainsFunc(it.lines, func(l *orderrow.Line) bool { return l.Shipped+l.Cancelled > 0 })
+		return isOrdered(it) && (isUsed[it.number] || !hasEnded) || it.lines[0].Replaces != ""
+	}), anySent)
+
+	for _, e := range []evidence{sameNumber, sameKind} { // a removed line is used again, so that lines do not pile up
+		p.pairBy(e, storedIf((*item).isRemoved), anySent)
+	}
+	return p.partners
 }
 
 // numberLines gives each new line the sender's number, displacing a removed line, or else the
@@ -98,35 +185,13 @@ func numberLines(edits []lineEdit) {
 	}
 }
 
-// keepRecipes replaces the parts of a new version's bundles by those that the order has for them: a change of the
-// product is no change of the order.
-func (m *matcher) keepRecipes(wanted []event.ResolvedLine, sent []event.Line) []event.ResolvedLine {
-	var last int64
-	for _, w := range wanted {
-		last = max(last, w.Line.Line)
-	}
-	parts := orderrow.ListParts(&m.rows)
-	for _, g := range sent {
-		recipe := orderrow.FindRecipe(parts, g)
-		if len(recipe) == 0 || recipe[0].Bundle.UnitPrice == 0 && g.UnitPrice != 0 { // free parts say nothing of how to share a price
-			continue
-		}
-		wanted = slices.DeleteFunc(wanted, func(w event.ResolvedLine) bool {
-			return w.Line.Line == g.Line || w.Bundle != nil && w.Bundle.Line == g.Line
-		})
-		var whole state.Decimal
-		if g.UnitPrice != recipe[0].Bundle.UnitPrice { // or else rounding could change the prices of its parts
-			whole = orderrow.PriceRecipe(m.level, recipe)
-		}
-		for i, l := range recipe {
-			part := event.Line{Line: g.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.ShareOf(m.level, whole, g.UnitPrice)}
-			if i > 0 {
-				last++
-				part.Line = last
-			}
-			wanted = append(wanted, event.ResolvedLine{Line: part, WithoutStock: l.WithoutStock,
-				Bundle: &event.Bundle{Line: g.Line, SKU: g.SKU, UnitPrice: g.UnitPrice, Each: l.Bundle.Each}})
+// noteSenderNumbers stores the sender's numbers where they differ from the final numbers of the lines.
+func noteSenderNumbers(edits []lineEdit) {
+	for i := range edits {
+		e := &edits[i]
+		e.line.SentAs = 0
+		if e.sentAs != e.line.FindSenderNumber() {
+			e.line.SentAs = e.sentAs
 		}
 	}
-	return wanted
 }

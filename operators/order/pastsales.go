@@ -5,11 +5,11 @@ import (
 
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/counting"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
-	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 )
 
@@ -25,8 +25,8 @@ import (
 // pastSales counts the sales of an imported order.
 type pastSales struct {
 	*call
-	marks  *importmark.Book
-	writer *journal.Writer
+	marks   *importmark.Book
+	counter *counting.Counter
 }
 
 // unitRange is the units of a line in the positions (from, until]. Their position decides how they are rounded.
@@ -98,7 +98,7 @@ func (k *pastSales) emitItems(kind, fulfiller string, at state.Time, items []eve
 	h := k.rows.Head
 	s := event.Statistic{Subject: event.StatisticSales, Kind: kind, Location: fulfiller, Origin: h.Location, Channel: h.Channel, Currency: h.Currency}
 	items = slices.DeleteFunc(items, func(item event.StatisticItem) bool { return item.Count == 0 && item.Amount == 0 && item.Discount == 0 })
-	k.writer.CountSales(k.c, &s, at, items)
+	k.counter.Writer.CountSalesIn(k.c, &s, k.counter.FindArea(k.c), at, items)
 }
 
 // priceUnits returns what the first units of a line count for. A discount that is spread counts with its goods.

@@ -90,7 +90,8 @@ func (pk *picking) applyProgress(p *intake.Parked) error {
 		}
 		isAccepted = isAccepted || progress.Attempt < newest[location]
 		if callsCustomer && progress.ReadyAt == 0 && pk.shared.load().countsSales { // only the first call is a promise
-			pk.reporter.counter.CountReadyPickup(pk.c, pk.shared.load().policy.Allocation, p.Time, location)
+			pk.reporter.counter.CountReadyPickup(pk.c, pk.shared.load().policy.Allocation, p.Time, location,
+				pk.reporter.findReceipt(newest[location]))
 		}
 		progress.Attempt, progress.Ready = pk.head.Attempt, ready
 		if callsCustomer && pk.level >= feature.Deadlines {

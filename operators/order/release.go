@@ -23,6 +23,7 @@ const (
 // releaser ends what a decided order holds or waits for: reserved parts, parcels and backorders.
 type releaser struct {
 	*call
+	reporter *reporter
 
 	Unreserved      operators.Out[event.ReservationReleased]
 	ReleaseStock    operators.Out[event.HoldReleased]
@@ -251,6 +252,9 @@ func (u *releaseBatch) publishRelease(reason string) {
 	if u.head.IsReservation() {
 		u.publishReservationRelease(reason, "")
 		return
+	}
+	if len(u.attempts) > 0 {
+		u.reporter.noteRelease(u, reason)
 	}
 	for _, t := range u.listRecords() {
 		u.Released.Emit(u.c, u.c.Key(), &event.AllocationReleased{

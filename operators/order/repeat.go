@@ -36,7 +36,7 @@ func ListOrdered(lines []orderrow.Line) (ordered []event.Line) {
 		switch l, b := &lines[i], lines[i].Bundle; {
 		case l.Quantity == l.Excess:
 		case b == nil:
-			ordered = append(ordered, event.Line{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity - l.Excess, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
+			ordered = append(ordered, event.Line{Line: l.FindSenderNumber(), SKU: l.SKU, Quantity: l.Quantity - l.Excess, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 		case !bundles[b.Line]:
 			bundles[b.Line] = true
 			ordered = append(ordered, event.Line{Line: b.Line, SKU: b.SKU, Quantity: (l.Quantity - l.Excess) / b.Each, UnitPrice: b.UnitPrice})

@@ -172,7 +172,7 @@ func (rb *returnBooker) bookReturn(c operators.Context, p *intake.Parked, origin
 		rest = rest[n:]
 	}
 	trade.EmitGoodsTotal(c, rb.TotalsAdded, p.Currency, trade.OutcomeReturned, goods)
-	rb.countReturn(c, p, origin, p.Channel, p.Currency, goods)
+	rb.countReturn(c, p, journal.Sale{Origin: origin, Channel: p.Channel}, p.Currency, goods)
 	return nil
 }
 
@@ -240,7 +240,7 @@ func (rt *orderReturns) bookRefund(p *intake.Parked, lines []orderrow.Line, give
 	if isLive {
 		rt.reporter.observeRefund(listed)
 	}
-	rt.returnBooker.countReturn(rt.c, p, rt.head.Location, rt.head.Channel, rt.head.Currency, goods)
+	rt.returnBooker.countReturn(rt.c, p, rt.reporter.counter.DescribeSale(rt.c), rt.head.Currency, goods)
 	rt.notifier.notifyRefund(p, refund)
 	return nil
 }
@@ -275,10 +275,10 @@ func (rt *orderReturns) isLate(l *orderrow.Line, at state.Time) bool {
 }
 
 // countReturn takes the origin, the channel and the currency of the sale.
-func (rb *returnBooker) countReturn(c operators.Context, p *intake.Parked, origin, channel, currency string, goods []trade.GoodsLine) {
+func (rb *returnBooker) countReturn(c operators.Context, p *intake.Parked, sale journal.Sale, currency string, goods []trade.GoodsLine) {
 	s := event.Statistic{Subject: event.StatisticReturns, Location: p.Location, Channel: p.Channel, Currency: currency, Reason: p.Reason}
 	w := &operators.Scratch[Order](c).reporter.counter.Writer
 	w.Ports = rb.Reports // no order may have been opened yet
-	sale := journal.Sale{Origin: origin, Channel: channel, IsCounted: policy.CountsSales(c, rb.Policies)}
+	sale.IsCounted = policy.CountsSales(c, rb.Policies)
 	w.CountReturn(c, &s, sale, cmp.Or(p.Time, c.EventTime()), trade.ListItems(goods))
 }

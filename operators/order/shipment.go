@@ -96,7 +96,8 @@ func (sh *shipping) applyShipment(p *intake.Parked) (err error) {
 	if shared := sh.shared.load(); shared.countsSales {
 		goods := s.sent.listChanged()
 		sh.reporter.counter.CountShipment(sh.c, p.Time, goods, changed, 1)
-		sh.reporter.counter.CountPromise(sh.c, shared.policy.Allocation, p.Document, p.Time, goods)
+		sh.reporter.counter.CountPromise(sh.c, shared.policy.Allocation, p.Document, p.Time, goods,
+			sh.reporter.listSenders(&s))
 	}
 	s.sum.emit()
 	if x := sh.head.ReadExtras(); s.unreserved != nil || x.Changes > 0 || x.ListsShipments {

@@ -36,6 +36,7 @@ func (sh *shipping) sendToStore(p *intake.Parked) error {
 	sh.consignments.sendGoods(sh.c, k, intake.TrimDocument(p.Document), p.Time)
 	k.sent.sendParcels(p.Document)
 	k.sent.creditPlaces()
+	sh.reporter.noteConsignment(k.sent, p.Time)
 	sh.watcher.noteShipment(k.sent)
 	k.replaced.releaseParts(reasonElsewhere)
 	if len(k.sent.attempts) > 0 && p.Location != "" {

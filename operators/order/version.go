@@ -70,7 +70,7 @@ func (vl *versionLog) describeRepeat(e *event.OrderPlaced) (r repeat) {
 		return r // most repeats are, and nothing else counts for them
 	}
 
-	r.HasNoSource, r.IsReservation, r.PartlyShipped = h.Source == "", vl.head.IsReservation(), vl.rows.HasShipped()
+	r.HasNoSource, r.IsReservation, r.PartlyShipped = h.Source == "", vl.head.IsReservation(), vl.isPartlyShipped()
 	r.IsImported, r.WasClosed = h.IsImported(), vl.documentLog.LatestClosing(vl.c) != 0
 	r.Cancelled, r.Cancelling = vl.findCancellation(e.Reopen)
 

@@ -145,6 +145,8 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.LowScores = operators.Reads[event.LowScore](d, "low_scores")
 	o.shippers = operators.Keeps[Shipper](d, "shippers", operators.Lifetime(Lifetime))
 	o.verdicts = operators.Keeps[orderrow.Verdict](d, "verdicts", operators.Lifetime(Lifetime))
+	o.delays = operators.Keeps[orderrow.Delay](d, "delays", operators.Lifetime(Lifetime))
+	o.lapses = operators.Keeps[orderrow.Lapse](d, "lapses", operators.Lifetime(Lifetime))
 	o.Intervened = operators.On(d, operators.InputType[event.OrderIntervened](), o.intervene)
 	o.Intervened.Source = &operators.Source{Topic: "sales", Key: func(v state.Visitable) string { e := v.(*event.OrderIntervened); return e.Order }, AfterBacklog: true}
 	o.Intervened.Since = feature.Interventions

@@ -111,6 +111,7 @@ func (vd *voider) applyVoid(p *intake.Parked) (err error) {
 		if units := l.Shipped - l.Returned; l.WithoutStock && units > 0 && feesReturn {
 			addDifference(&unshipped, &orderrow.Line{Quantity: units, UnitPrice: l.UnitPrice}, &orderrow.Line{UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 			l.Shipped, l.Unshipped = l.Returned, l.Unshipped+units
+			removed = vd.dropRemovedFee(&l, &ordered, removed)
 			fees = l.AppendNotice(fees, units, l.UnitPrice)
 			vd.rows.SetLine(&l)
 		}

@@ -49,7 +49,7 @@ func (k *Counter) noteUnserved(c operators.Context, l *orderrow.Line, backordere
 		unserved.Unmet = event.WholeUnits(l.Failed-known, l.Decimals)
 		unserved.HadFailed, unserved.IsAnonymous = known > 0, !h.Known
 		if h.Attempt > 1 && h.PromisedBy != 0 {
-			k.lost = append(k.lost, journal.Line{Location: unserved.Location, Brand: unserved.Brand, Units: 1, IsUnserved: true})
+			k.lost = append(k.lost, l.Line)
 		}
 	}
 	if unserved.Units+unserved.Unmet == 0 {
@@ -60,7 +60,7 @@ func (k *Counter) noteUnserved(c operators.Context, l *orderrow.Line, backordere
 // CountDecision counts the lines that were noted. used are the places of the market that the decision has chosen.
 func (k *Counter) CountDecision(c operators.Context, market *sourcing.Market, used []int) {
 	h := k.Rows.Head
-	e, at := k.newEntry(journal.Decided, market.Policy), h.Placed
+	e, at := k.newEntry(c, journal.Decided, market.Policy), h.Placed
 	if h.Attempt > 1 {
 		e.Marks, at = journal.Later, c.EventTime()
 	}
@@ -73,8 +73,7 @@ func (k *Counter) CountDecision(c operators.Context, market *sourcing.Market, us
 	}
 	k.Writer.Write(c, e, at, k.lines)
 	if len(k.lost) > 0 {
-		e = k.newEntry(journal.Promised, market.Policy)
-		k.Writer.Write(c, e, at, k.lost)
+		k.countFailure(c, market.Policy, at)
 	}
 }
 
@@ -103,12 +102,12 @@ func (k *Counter) CountRejection(c operators.Context, policy *event.AllocationPo
 		}
 	}
 	k.joinLines()
-	e := k.newEntry(journal.Rejected, policy)
+	e := k.newEntry(c, journal.Rejected, policy)
 	k.Writer.Write(c, e, at, k.lines)
 }
 
 // newEntry returns an entry about fulfilment, which is valid until the next. All have the currency of the order's costs, so that they share a row of a report.
-func (k *Counter) newEntry(kind journal.Kind, policy *event.AllocationPolicy) *journal.Entry {
+func (k *Counter) newEntry(c operators.Context, kind journal.Kind, policy *event.AllocationPolicy) *journal.Entry {
 	h := k.Rows.Head
 	k.entry = journal.Entry{}
 	e := &k.entry // filled in place, since an entry is large
@@ -116,6 +115,7 @@ func (k *Counter) newEntry(kind journal.Kind, policy *event.AllocationPolicy) *j
 	if e.Currency == "" {
 		e.Currency = h.Currency
 	}
+	e.Area = k.FindArea(c)
 	return e
 }
 

@@ -19,11 +19,16 @@ type Counter struct {
 	Rows       *orderrow.Rows
 	Deliveries operators.Table[orderrow.Deliveries]
 	Verdicts   operators.Table[orderrow.Verdict]
+	Delays     operators.Table[orderrow.Delay]
+	Lapses     operators.Table[orderrow.Lapse]
 	Writer     journal.Writer
 
 	entry journal.Entry  // the next about fulfilment
 	lines []journal.Line // of that entry
-	lost  []journal.Line // of the promise that a decision breaks
+	lost  []int64        // the order's lines whose promise a decision breaks
+
+	locationsSeen operators.TableVersion
+	hasTiers      bool // some location has a city tier and coordinates
 }
 
 // newItem counts units of a line, or with a sign of -1 takes them back. A discount has no units.
@@ -81,5 +86,5 @@ func (k *Counter) CorrectShares(c operators.Context, amount state.Decimal) {
 func (k *Counter) countSales(c operators.Context, at state.Time, location string, items ...event.StatisticItem) {
 	h := k.Rows.Head
 	s := event.Statistic{Subject: event.StatisticSales, Location: location, Origin: h.Location, Channel: h.Channel, Currency: h.Currency}
-	k.Writer.CountSales(c, &s, at, items)
+	k.Writer.CountSalesIn(c, &s, k.FindArea(c), at, items)
 }

@@ -49,7 +49,8 @@ func (dl *DocumentLog) KeepsCancellation(c operators.Context, r terms.Repeat, is
 		return false
 	}
 	isClosed := r.WasClosed && dl.LatestClosing(c) >= dl.LatestCancellation(c)
-	return !isClosed && (isImportedPast || r.Unchanged && dl.Rows.Stored(c, rowPlacedAsState) != nil)
+	needsNoReopening := r.Unchanged || c.Level() >= feature.LineIdentity // a partly shipped order can be edited
+	return !isClosed && (isImportedPast || needsNoReopening && dl.Rows.Stored(c, rowPlacedAsState) != nil)
 }
 
 func (dl *DocumentLog) recordClosing(c operators.Context, p *Parked) {

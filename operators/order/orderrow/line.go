@@ -40,6 +40,9 @@ type Line struct {
 	SupplyDue state.Time `v:"supply_due" since:"feature.Deadlines" rare:"true"` // by when the goods of its backorder should have come
 
 	MostFailed int64 `v:"most_failed" since:"feature.TradeJournal" rare:"true"` // see [Line.NoteFailed]
+
+	// The line's number in the newest version, if it differs.
+	SentAs int64 `v:"sent_as" since:"feature.LineIdentity" rare:"true"`
 }
 
 // TakeFailed takes up to units from the failed ones, and returns how many.
@@ -148,6 +151,9 @@ func (l *Line) ShareOf(level uint8, whole, price state.Decimal) state.Decimal {
 	share, _ := bits.Div64(high, low, uint64(whole))
 	return state.Decimal(share)
 }
+
+// FindSenderNumber returns the number of the line, or of its bundle, in the last version that listed it.
+func (l *Line) FindSenderNumber() int64 { return cmp.Or(l.SentAs, l.DescribeSent().Line) }
 
 // DescribeSent returns the line as its sender knows it, as if every line were part of a bundle.
 func (l *Line) DescribeSent() event.Bundle {

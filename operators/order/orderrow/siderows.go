@@ -37,6 +37,29 @@ type Progress struct {
 // one has it, and one that counted although the order is or was a pickup. So most orders need no row.
 type Verdict struct {
 	IsMissed bool `v:"missed"`
+
+	// The missed promise was not counted at the shipment's location but at Blamed, which may be empty.
+	IsPassedOn bool   `v:"passed_on" since:"feature.BrokenPromises" rare:"true"`
+	Blamed     string `v:"blamed" since:"feature.BrokenPromises" rare:"true"`
+}
+
+// Delay is the location that answers for the delay of a line, because it gave up the units or sent them late.
+type Delay struct {
+	Promise  state.Time `v:"promise"` // the row is void once the order has another promise
+	Location string     `v:"location"`
+	Attempt  int64      `v:"attempt"`  // that had reserved the units there
+	WasLate  bool       `v:"was_late"` // the units were overdue by then
+}
+
+// Lapse says that a broken promise has been counted for units of a line that ended without a shipment.
+type Lapse struct {
+	Promise state.Time `v:"promise"` // the row is void once the order has another promise
+	At      state.Time `v:"at"`
+	Holder  string     `v:"holder"` // where the units were. The rows with one time and holder are one promise
+	Blamed  string     `v:"blamed"` // where the promise was counted
+	Brand   string     `v:"brand"`
+	Line    int64      `v:"line"`
+	Lost    int64      `v:"lost"` // the line's failed, expired and cancelled units afterwards
 }
 
 // Version is the newest version of an order. Only an order that came in several has the row.

@@ -28,7 +28,7 @@ func (s *Small) maxBytes() int {
 	for i := range s.Lines {
 		l := &s.Lines[i]
 		n += len(l.SKU)
-		if l.WithoutStock || l.Excess != 0 || l.Substituted != 0 || l.Replaces != "" || l.SupplyDue != 0 || l.MostFailed != 0 {
+		if l.WithoutStock || l.Excess != 0 || l.Substituted != 0 || l.Replaces != "" || l.SupplyDue != 0 || l.MostFailed|l.SentAs != 0 {
 			n += partBytes(l.Replaces, "")
 		}
 		if l.Bundle != nil {
@@ -90,6 +90,9 @@ func (h *Head) MostBytes() int {
 		n += x.Move.mostBytes() + x.Hold.mostBytes()
 		if x.Discounts != nil {
 			n += maxDiscountsBytes
+		}
+		if x.SalesArea != 0 {
+			n += partBytes("", "")
 		}
 	}
 	if h.Small != nil {

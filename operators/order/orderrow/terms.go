@@ -53,6 +53,10 @@ type Extras struct {
 
 	// StoreWaits remembers [Rows.AwaitsSource], so that the end of the wait is noticed.
 	StoreWaits bool `v:"store_waits" since:"feature.Deadlines" rare:"true"`
+
+	// SalesArea is 1 more than the area in which reports count the order. It is set only if the destination has changed
+	// after a shipment.
+	SalesArea int64 `v:"sales_area" since:"feature.BrokenPromises" rare:"true"`
 }
 
 // StoreTerms writes terms into the head. Lines, buyer and reservation are stored when they are acted on.

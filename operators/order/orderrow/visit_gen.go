@@ -222,14 +222,17 @@ func (x *Line) Visit(v state.Visitor) {
 		if e.Level() >= feature.Decimals {
 			e.End(e.Fields(1).Int(x.Decimals))
 		}
-		if e.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0) {
+		if e.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0) {
 			e.End(e.Fields(6).Bool(x.WithoutStock).Int(x.Unshipped).Optional(e, x.Bundle != nil, x.Bundle).Int(x.Excess).Int(x.Substituted).String(x.Replaces))
 		}
-		if e.Level() >= feature.Deadlines && (x.SupplyDue != 0 || x.MostFailed != 0) {
+		if e.Level() >= feature.Deadlines && (x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0) {
 			e.End(e.Fields(1).Int(int64(x.SupplyDue)))
 		}
-		if e.Level() >= feature.TradeJournal && (x.MostFailed != 0) {
+		if e.Level() >= feature.TradeJournal && (x.MostFailed != 0 || x.SentAs != 0) {
 			e.End(e.Fields(1).Int(x.MostFailed))
+		}
+		if e.Level() >= feature.LineIdentity && (x.SentAs != 0) {
+			e.End(e.Fields(1).Int(x.SentAs))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(12).Int(&x.Line).String(&x.SKU).Int(&x.Quantity).Int((*int64)(&x.UnitPrice)).Int(&x.Waiting).Int(&x.Backordered).Int(&x.Failed).Int(&x.Cancelled).
@@ -250,19 +253,25 @@ func (x *Line) Visit(v state.Visitor) {
 		if d.Level() >= feature.TradeJournal && d.VisitsRare(false) {
 			d.Fields(1).Int(&x.MostFailed)
 		}
+		if d.Level() >= feature.LineIdentity && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.SentAs)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(114+len(x.SKU)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }).
 			AddStructs(len(x.Former), func(i int) state.Visitable { return &x.Former[i] })
 		if b.Level() >= feature.Decimals {
 			b.Add(9)
 		}
-		if b.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0) {
+		if b.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0) {
 			b.Add(38+len(x.Replaces)).AddStruct(x.Bundle != nil, x.Bundle)
 		}
-		if b.Level() >= feature.Deadlines && (x.SupplyDue != 0 || x.MostFailed != 0) {
+		if b.Level() >= feature.Deadlines && (x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.TradeJournal && (x.MostFailed != 0) {
+		if b.Level() >= feature.TradeJournal && (x.MostFailed != 0 || x.SentAs != 0) {
+			b.Add(9)
+		}
+		if b.Level() >= feature.LineIdentity && (x.SentAs != 0) {
 			b.Add(9)
 		}
 	} else {
@@ -283,7 +292,7 @@ func (x *Line) Visit(v state.Visitor) {
 		if v.Level() >= feature.Decimals {
 			v.Int("decimals", &x.Decimals)
 		}
-		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0) {
+		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0) {
 			v.Bool("without_stock", &x.WithoutStock)
 			v.Int("unshipped", &x.Unshipped)
 			state.VisitOptional(v, "bundle", &x.Bundle)
@@ -291,11 +300,14 @@ func (x *Line) Visit(v state.Visitor) {
 			v.Int("substituted", &x.Substituted)
 			v.String("replaces", &x.Replaces)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.SupplyDue != 0 || x.MostFailed != 0) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0) {
 			v.Time("supply_due", &x.SupplyDue)
 		}
-		if v.Level() >= feature.TradeJournal && state.VisitsRare(v, x.MostFailed != 0) {
+		if v.Level() >= feature.TradeJournal && state.VisitsRare(v, x.MostFailed != 0 || x.SentAs != 0) {
 			v.Int("most_failed", &x.MostFailed)
+		}
+		if v.Level() >= feature.LineIdentity && state.VisitsRare(v, x.SentAs != 0) {
+			v.Int("sent_as", &x.SentAs)
 		}
 	}
 }
@@ -583,12 +595,58 @@ func (x *Progress) Visit(v state.Visitor) {
 func (x *Verdict) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Bool(x.IsMissed))
+		if e.Level() >= feature.BrokenPromises && (x.IsPassedOn || x.Blamed != "") {
+			e.End(e.Fields(2).Bool(x.IsPassedOn).String(x.Blamed))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Bool(&x.IsMissed)
+		if d.Level() >= feature.BrokenPromises && d.VisitsRare(false) {
+			d.Fields(2).Bool(&x.IsPassedOn).String(&x.Blamed)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(1)
+		if b.Level() >= feature.BrokenPromises && (x.IsPassedOn || x.Blamed != "") {
+			b.Add(6 + len(x.Blamed))
+		}
 	} else {
 		v.Bool("missed", &x.IsMissed)
+		if v.Level() >= feature.BrokenPromises && state.VisitsRare(v, x.IsPassedOn || x.Blamed != "") {
+			v.Bool("passed_on", &x.IsPassedOn)
+			v.String("blamed", &x.Blamed)
+		}
+	}
+}
+
+func (x *Delay) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(int64(x.Promise)).String(x.Location).Int(x.Attempt).Bool(x.WasLate))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int((*int64)(&x.Promise)).String(&x.Location).Int(&x.Attempt).Bool(&x.WasLate)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24 + len(x.Location))
+	} else {
+		v.Time("promise", &x.Promise)
+		v.String("location", &x.Location)
+		v.Int("attempt", &x.Attempt)
+		v.Bool("was_late", &x.WasLate)
+	}
+}
+
+func (x *Lapse) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).Int(int64(x.Promise)).Int(int64(x.At)).String(x.Holder).String(x.Blamed).String(x.Brand).Int(x.Line).Int(x.Lost))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).Int((*int64)(&x.Promise)).Int((*int64)(&x.At)).String(&x.Holder).String(&x.Blamed).String(&x.Brand).Int(&x.Line).Int(&x.Lost)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(51 + len(x.Holder) + len(x.Blamed) + len(x.Brand))
+	} else {
+		v.Time("promise", &x.Promise)
+		v.Time("at", &x.At)
+		v.String("holder", &x.Holder)
+		v.String("blamed", &x.Blamed)
+		v.String("brand", &x.Brand)
+		v.Int("line", &x.Line)
+		v.Int("lost", &x.Lost)
 	}
 }
 
@@ -634,32 +692,35 @@ func (x *Extras) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(13).Optional(e, x.Pickup != nil, x.Pickup).String(x.Store).String(x.Service).String(x.Reservation).String(x.Owner).Bool(x.Bundles).
 			Bool(x.WithoutStock).Int(x.Changes).Bool(x.Credited).Int(int64(x.Unrefunded)).Bool(x.Held).String(x.Preferred).Int(int64(x.Now)))
-		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			e.End(e.Fields(1).String(x.Imported))
 		}
-		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			e.End(e.Fields(1).String(x.LocationGroup))
 		}
-		if e.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if e.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			e.End(e.Fields(2).Int(x.IndexedFrom).Bool(x.ListsShipments))
 		}
-		if e.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if e.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			e.End(e.Fields(3).Int(x.Consigned).Int(x.Arrived).Int(int64(x.ReadyAt)))
 		}
-		if e.Level() >= feature.DelayedOrders && (x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if e.Level() >= feature.DelayedOrders && (x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			e.End(e.Fields(1).Bool(x.IsDelayed))
 		}
-		if e.Level() >= feature.Deadlines && (x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if e.Level() >= feature.Deadlines && (x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			e.End(e.Fields(4).Bool(x.Readmits).Int(int64(x.MovedAt)).Bool(x.WasOverdue).Optional(e, x.Move != nil, x.Move))
 		}
-		if e.Level() >= feature.Interventions && (x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if e.Level() >= feature.Interventions && (x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			e.End(e.Fields(1).Optional(e, x.Hold != nil, x.Hold))
 		}
-		if e.Level() >= feature.SpreadDiscounts && (x.Discounts != nil || x.StoreWaits) {
+		if e.Level() >= feature.SpreadDiscounts && (x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			e.End(e.Fields(1).Optional(e, x.Discounts != nil, x.Discounts))
 		}
-		if e.Level() >= feature.Deadlines && (x.StoreWaits) {
+		if e.Level() >= feature.Deadlines && (x.StoreWaits || x.SalesArea != 0) {
 			e.End(e.Fields(1).Bool(x.StoreWaits))
+		}
+		if e.Level() >= feature.BrokenPromises && (x.SalesArea != 0) {
+			e.End(e.Fields(1).Int(x.SalesArea))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitOptional(v, "pickup", &x.Pickup)
@@ -693,34 +754,40 @@ func (x *Extras) Visit(v state.Visitor) {
 		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.StoreWaits)
 		}
+		if d.Level() >= feature.BrokenPromises && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.SalesArea)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(61+len(x.Store)+len(x.Service)+len(x.Reservation)+len(x.Owner)+len(x.Preferred)).AddStruct(x.Pickup != nil, x.Pickup)
-		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			b.Add(5 + len(x.Imported))
 		}
-		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			b.Add(5 + len(x.LocationGroup))
 		}
-		if b.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if b.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			b.Add(10)
 		}
-		if b.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if b.Level() >= feature.ShipToStore && (x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			b.Add(27)
 		}
-		if b.Level() >= feature.DelayedOrders && (x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if b.Level() >= feature.DelayedOrders && (x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			b.Add(1)
 		}
-		if b.Level() >= feature.Deadlines && (x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if b.Level() >= feature.Deadlines && (x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			b.Add(16).AddStruct(x.Move != nil, x.Move)
 		}
-		if b.Level() >= feature.Interventions && (x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if b.Level() >= feature.Interventions && (x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			b.Add(5).AddStruct(x.Hold != nil, x.Hold)
 		}
-		if b.Level() >= feature.SpreadDiscounts && (x.Discounts != nil || x.StoreWaits) {
+		if b.Level() >= feature.SpreadDiscounts && (x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			b.Add(5).AddStruct(x.Discounts != nil, x.Discounts)
 		}
-		if b.Level() >= feature.Deadlines && (x.StoreWaits) {
+		if b.Level() >= feature.Deadlines && (x.StoreWaits || x.SalesArea != 0) {
 			b.Add(1)
+		}
+		if b.Level() >= feature.BrokenPromises && (x.SalesArea != 0) {
+			b.Add(9)
 		}
 	} else {
 		state.VisitOptional(v, "pickup", &x.Pickup)
@@ -736,38 +803,41 @@ func (x *Extras) Visit(v state.Visitor) {
 		v.Bool("held", &x.Held)
 		v.String("preferred", &x.Preferred)
 		v.Time("now", &x.Now)
-		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			v.String("imported", &x.Imported)
 		}
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			v.String("location_group", &x.LocationGroup)
 		}
-		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.IndexedFrom != 0 || x.ListsShipments || x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			v.Int("indexed_from", &x.IndexedFrom)
 			v.Bool("lists_shipments", &x.ListsShipments)
 		}
-		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.Consigned != 0 || x.Arrived != 0 || x.ReadyAt != 0 || x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			v.Int("consigned", &x.Consigned)
 			v.Int("arrived", &x.Arrived)
 			v.Time("ready_at", &x.ReadyAt)
 		}
-		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed || x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			v.Bool("delayed", &x.IsDelayed)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Readmits || x.MovedAt != 0 || x.WasOverdue || x.Move != nil || x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			v.Bool("readmits", &x.Readmits)
 			v.Time("moved_at", &x.MovedAt)
 			v.Bool("was_overdue", &x.WasOverdue)
 			state.VisitOptional(v, "move", &x.Move)
 		}
-		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Hold != nil || x.Discounts != nil || x.StoreWaits) {
+		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Hold != nil || x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			state.VisitOptional(v, "hold", &x.Hold)
 		}
-		if v.Level() >= feature.SpreadDiscounts && state.VisitsRare(v, x.Discounts != nil || x.StoreWaits) {
+		if v.Level() >= feature.SpreadDiscounts && state.VisitsRare(v, x.Discounts != nil || x.StoreWaits || x.SalesArea != 0) {
 			state.VisitOptional(v, "discounts", &x.Discounts)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.StoreWaits) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.StoreWaits || x.SalesArea != 0) {
 			v.Bool("store_waits", &x.StoreWaits)
+		}
+		if v.Level() >= feature.BrokenPromises && state.VisitsRare(v, x.SalesArea != 0) {
+			v.Int("sales_area", &x.SalesArea)
 		}
 	}
 }

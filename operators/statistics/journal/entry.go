@@ -37,6 +37,7 @@ type Entry struct {
 
 	Kind  Kind
 	Marks Marks
+	Area  Area // where the order goes
 	// Serial is 0 unless the lines fill several entries. These then share it.
 	Serial uint64
 

@@ -10,7 +10,8 @@ import (
 //
 //	entry   head, body; each as a text. An empty head stands for that of the entry before
 //	head    day, origin, channel, currency
-//	body    kind | marks<<3 | hasSerial, [serial], [reason, return channel: of a return], line…
+//	body    [area], kind | marks<<3 | hasSerial, [serial], [reason, return channel: of a return], line…
+//	area    a zero byte, and an [Area] in four bytes, low byte first
 //	line    a full line or a plain one
 //	full    fields in two bytes, units, and those of the following that fields has a bit for:
 //	        location, SKU, brand, category, style, amount, day less that of the head, discount, unmet
@@ -65,6 +66,8 @@ const (
 	kindMask   = 1<<marksShift - 1
 	marksShift = 3
 	hasSerial  = 1 << 7
+
+	areaFollows = 0 // no kind has this number
 )
 
 func appendText[T string | []byte](b []byte, text T) []byte {
@@ -80,6 +83,9 @@ func appendHead(b []byte, e *Entry, day int64) []byte {
 
 // beginBody appends what precedes the lines.
 func beginBody(b []byte, e *Entry) []byte {
+	if e.Area != 0 {
+		b = binary.LittleEndian.AppendUint32(append(b, areaFollows), uint32(e.Area))
+	}
 	first := byte(e.Kind) | byte(e.Marks)<<marksShift
 	if e.Serial == 0 {
 		b = append(b, first)

@@ -56,6 +56,11 @@ func (r *Reader) NextEntry() bool {
 	bodyBytes, at := packing.UintAt(page, at)
 	r.linesEnd = at + int(bodyBytes)
 
+	e.Area = 0
+	if page[at] == areaFollows {
+		e.Area = Area(binary.LittleEndian.Uint32([]byte(page[at+1 : at+5])))
+		at += 5
+	}
 	first := page[at]
 	at++
 	if e.Kind == Returned { // the entry before

@@ -53,17 +53,24 @@ type lastHead struct {
 // CountSales counts what has left a location. Below feature.TradeJournal, it goes to the daily sums instead. So
 // does a recount, since only those know whether it is needed.
 func (w *Writer) CountSales(c operators.Context, s *event.Statistic, at state.Time, items []event.StatisticItem) {
+	w.CountSalesIn(c, s, 0, at, items)
+}
+
+// CountSalesIn is [Writer.CountSales] for an order that goes to an area.
+func (w *Writer) CountSalesIn(c operators.Context, s *event.Statistic, area Area, at state.Time,
+	items []event.StatisticItem) {
 	if c.Level() < feature.TradeJournal || s.Kind == event.KindRecount {
 		w.addToSums(c, s, at, items)
 		return
 	}
-	e := Entry{Kind: Sold, Origin: s.Origin, Channel: s.Channel, Currency: s.Currency}
+	e := Entry{Kind: Sold, Origin: s.Origin, Channel: s.Channel, Currency: s.Currency, Area: area}
 	w.writeItems(c, &e, s.Location, at, items)
 }
 
 // Sale says what a return is subtracted from.
 type Sale struct {
 	Origin, Channel string
+	Area            Area
 	IsCounted       bool // live sales are
 }
 
@@ -74,6 +81,7 @@ func (w *Writer) CountReturn(c operators.Context, s *event.Statistic, of Sale, a
 		return
 	}
 	e := Entry{Kind: Returned, Origin: of.Origin, Channel: of.Channel, Currency: s.Currency, Reason: s.Reason, ReturnChannel: s.Channel}
+	e.Area = of.Area
 	if e.Channel == "" {
 		if l := w.Locations.Get(c, of.Origin); l != nil {
 			e.Channel = l.Channel

@@ -1,0 +1,49 @@
+package counting
+
+import (
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/statistics/journal"
+)
+
+// FindArea returns the area in which reports count the order. It is 0 while no location has a city tier, so that a
+// retailer without tiers stores nothing for them.
+func (k *Counter) FindArea(c operators.Context) journal.Area {
+	h := k.Rows.Head
+	if kept := h.ReadExtras().SalesArea; kept != 0 {
+		return journal.Area(kept - 1)
+	}
+	if h.Destination == nil || c.Level() < feature.BrokenPromises {
+		return 0
+	}
+	if k.locationsSeen.Update(c, k.Writer.Locations.ReadPort) {
+		k.findTiers(c)
+	}
+	if !k.hasTiers {
+		return 0
+	}
+	return journal.NewArea(h.Destination.Lat, h.Destination.Lon)
+}
+
+func (k *Counter) findTiers(c operators.Context) {
+	k.hasTiers = false
+	k.Writer.Locations.Scan(c, "", func(_ string, l *event.Location) bool {
+		k.hasTiers = l.Tier != 0 && (l.Lat != 0 || l.Lon != 0)
+		return !k.hasTiers
+	})
+}
+
+// KeepArea must precede a change of the destination. Once goods have shipped, their void or return must be counted
+// in the area of their sale.
+func (k *Counter) KeepArea(c operators.Context) {
+	if c.Level() >= feature.BrokenPromises && k.Rows.HasShipped() {
+		area := k.FindArea(c)
+		k.Rows.Head.EditExtras().SalesArea = int64(area) + 1
+	}
+}
+
+// DescribeSale returns what a return of the order is subtracted from.
+func (k *Counter) DescribeSale(c operators.Context) journal.Sale {
+	return journal.Sale{Origin: k.Rows.Head.Location, Channel: k.Rows.Head.Channel, Area: k.FindArea(c)}
+}
