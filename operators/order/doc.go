@@ -45,7 +45,8 @@
 // imported.go takes in what another system has sold and served, and pastsales.go counts it in the reports.
 // shipmentlist.go, shipmentlog.go, tracking.go and returnlist.go keep the shipments and returns that a lookup lists.
 // earlyreturn.go lets a return wait for its shipment.
-// match.go finds the lines that a later event means. coupons.go gives the coupons of a void order back.
+// pairlines.go pairs an order's lines with those of a new version. promises.go says who answers for a broken promise.
+// match.go and renumbered.go find the lines that a later event means. coupons.go gives the coupons of a void order back.
 //
 // # States
 //

@@ -28,7 +28,7 @@ func (s *Small) maxBytes() int {
 	for i := range s.Lines {
 		l := &s.Lines[i]
 		n += len(l.SKU)
-		if l.WithoutStock || l.Excess != 0 || l.Substituted != 0 || l.Replaces != "" || l.SupplyDue != 0 || l.MostFailed != 0 {
+		if l.WithoutStock || l.Excess != 0 || l.Substituted != 0 || l.Replaces != "" || l.SupplyDue != 0 || l.MostFailed|l.SentAs != 0 {
 			n += partBytes(l.Replaces, "")
 		}
 		if l.Bundle != nil {
@@ -92,6 +92,9 @@ func (h *Head) MostBytes() int {
 			n += maxDiscountsBytes
 		}
 		n += x.Proration.mostBytes()
+		if x.SalesArea != 0 {
+			n += partBytes("", "")
+		}
 	}
 	if h.Small != nil {
 		n += h.Small.maxBytes()
