@@ -20,7 +20,6 @@ import (
 type timetable struct {
 	Load
 	outage   sim.Outage
-	groups   int
 	consents [persons][]consentChange
 	clicks   map[string]click // by event id
 	outcomes []string         // what the cluster has made of it, sorted
@@ -54,9 +53,7 @@ func CompareOutage(cfg sim.Config) (*sim.Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	newTimetable := func() *timetable {
-		return &timetable{Load: *shop, outage: outage, groups: cfg.Groups, clicks: map[string]click{}}
-	}
+	newTimetable := func() *timetable { return &timetable{Load: *shop, outage: outage, clicks: map[string]click{}} }
 	live, down := newTimetable(), newTimetable()
 	cfg.Outage = &sim.Outage{}
 	first, err := sim.Run(cfg, live, live.Check, live.checkConsent, live.noteOutcomes)
@@ -99,7 +96,7 @@ func (t *timetable) Produce(r *rand.Rand, start state.Time, emit func(sim.Input)
 		if len(open) > 2 || len(open) > 0 && (after >= end || r.IntN(4) == 0) {
 			t.endOrder(r, open[0], start+after, later)
 			open = open[1:]
-		} else if order := t.changeGoods(r, start+after, open, later); order != "" {
+		} else if order := t.changeGoods(r, start+after, later); order != "" {
 			open = append(open, order)
 		}
 		t.actAsShopper(r, start+after, later)
@@ -132,15 +129,14 @@ func (t *timetable) sendLocation(r *rand.Rand, i int, at state.Time, emit func(s
 }
 
 // changeGoods sends a receipt, a count, new costs of a place or an order, whose number it returns.
-func (t *timetable) changeGoods(r *rand.Rand, at state.Time, open []string, emit func(sim.Input)) (order string) {
+func (t *timetable) changeGoods(r *rand.Rand, at state.Time, emit func(sim.Input)) (order string) {
 	const scarce = 3 // SKUs
 	sku, place, document := r.IntN(scarce), locationName(r.IntN(places)), fmt.Sprint("d-", t.n)
 	switch n := r.IntN(10); {
 	case n < 4:
 		t.sendEvent(emit, retail.TopicStock, "stock.received", at, &event.StockReceived{SKU: skuName(sku), Location: place, Quantity: 1 + r.Int64N(3), Document: document}, 0)
 	case n < 5:
-		units := max(r.Int64N(2), t.findLeastCount(skuName(sku), open))
-		t.sendEvent(emit, retail.TopicStock, "stock.counted", at, &event.StockCounted{SKU: skuName(sku), Location: place, Quantity: units, Document: document}, 0)
+		t.sendEvent(emit, retail.TopicStock, "stock.counted", at, &event.StockCounted{SKU: skuName(sku), Location: place, Quantity: r.Int64N(2), Document: document}, 0)
 	case n < 6:
 		t.sendLocation(r, r.IntN(places), at, emit)
 	default:
@@ -153,24 +149,6 @@ func (t *timetable) changeGoods(r *rand.Rand, at state.Time, open []string, emit
 		return o.Order
 	}
 	return ""
-}
-
-// findLeastCount returns the lowest count of an SKU that takes units from no more than one of the open orders. Two
-// orders that lose units together are sourced again at the same time. If they are in different groups, message delays
-// decide which order gets the better location, with or without an outage. V16 can therefore not compare such decisions.
-func (t *timetable) findLeastCount(sku string, open []string) int64 {
-	var orders, units int64
-	for _, o := range t.placed {
-		for _, l := range o.Lines {
-			if l.SKU == sku && slices.Contains(open, o.Order) {
-				orders, units = orders+1, units+l.Quantity
-			}
-		}
-	}
-	if t.groups == 1 || orders < 2 {
-		return 0
-	}
-	return units - 1
 }
 
 func (t *timetable) endOrder(r *rand.Rand, order string, at state.Time, emit func(sim.Input)) {
@@ -229,9 +207,14 @@ func (t *timetable) checkConsent(f *sim.Final) (errs []error) {
 
 // noteOutcomes writes down the decisions and releases of all orders, and what clicks led to at once.
 func (t *timetable) noteOutcomes(f *sim.Final) []error {
+	racers := findRacers(f)
 	for _, rec := range f.Records {
 		switch p := rec.Payload.Value.(type) {
 		case *event.AllocationDecided:
+			if racers[loss{rec.Cause.ID, p.Order}] {
+				t.outcomes = append(t.outcomes, describeRace(rec.Cause.ID, p)...)
+				continue
+			}
 			t.outcomes = append(t.outcomes, fmt.Sprintf("%s attempt %d: %v, cost %s, %s", p.Order, p.Attempt, p.Lines, p.Cost, p.Because))
 		case *event.AllocationReleased:
 			t.outcomes = append(t.outcomes, fmt.Sprintf("%s released: %s", p.Order, p.Reason))
@@ -244,6 +227,44 @@ func (t *timetable) noteOutcomes(f *sim.Final) []error {
 	slices.Sort(t.outcomes)
 	f.Counts["outcome compared"] += int64(len(t.outcomes))
 	return nil
+}
+
+// loss says that an order has lost units in the shortfall that an event has caused.
+type loss struct{ cause, order string }
+
+// findRacers returns the losses that share their cause with the loss of an order in another group. Such orders are
+// sourced again at the same time, and message delays decide their sequence, with or without an outage.
+func findRacers(f *sim.Final) map[loss]bool {
+	var losses []loss
+	for _, rec := range f.Records {
+		if p, ok := rec.Payload.Value.(*event.AllocationReleased); ok && p.Reason == "shortfall" {
+			losses = append(losses, loss{rec.Cause.ID, p.Order})
+		}
+	}
+	groupOf := func(l loss) int { return f.GroupOf(f.ShardOf("allocation", l.order)) }
+	racers := map[loss]bool{}
+	for _, l := range losses {
+		racers[l] = slices.ContainsFunc(losses, func(other loss) bool {
+			return other.cause == l.cause && groupOf(other) != groupOf(l)
+		})
+	}
+	return racers
+}
+
+// describeRace returns the outcomes of a racer's decision. They say how many units each line has got, and which units
+// the racers have got together. They leave open which racer has got which location.
+func describeRace(cause string, p *event.AllocationDecided) (outcomes []string) {
+	for _, l := range p.Lines {
+		var units int64
+		for _, part := range l.Parts {
+			units += part.Quantity
+			unit := fmt.Sprintf("replacement after %s: %s at %s/%s", cause, l.SKU, part.Location, part.Pool)
+			outcomes = append(outcomes, slices.Repeat([]string{unit}, int(part.Quantity))...)
+		}
+		l.Parts = nil
+		outcomes = append(outcomes, fmt.Sprintf("%s attempt %d: %v, %d units", p.Order, p.Attempt, l, units))
+	}
+	return outcomes
 }
 
 func compareOutcomes(live, down []string) []error {

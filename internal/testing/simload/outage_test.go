@@ -33,7 +33,7 @@ func TestBacklogIsDecidedAsIfLive(t *testing.T) {
 	}
 }
 
-// In this seed, a count would take the units of two orders in different groups, which then race for the same location.
+// In this seed, a count takes the units of two orders in different groups, which then race for the same location.
 func TestOutageWithContestedCount(t *testing.T) {
 	tier.Require(t, tier.Full)
 	if _, err := simload.CompareOutage(sim.Config{Seed: 15646658021601, Groups: 4}); err != nil {
