@@ -23,9 +23,6 @@ type OrderIntervened struct {
 	// Restricts `move` or `source` to the units reserved at this location.
 	From  string      `v:"from" privacy:"shown" rules:"key"`
 	Lines []MovedLine `v:"lines"` // restricts `move` or `source` to these lines
-
-	// True allows `move` or `source` to change the store at which the customer collects a pickup.
-	ChangePickupStore bool `v:"change_pickup_store" since:"feature.Parcels" rare:"true"`
 }
 
 // MovedLine names units of an order that are to be served from elsewhere.
@@ -66,8 +63,6 @@ func (e *OrderIntervened) FindFault() string {
 		return "a move names its location in to, and no other action does"
 	case !moves && (e.From != "" || len(e.Lines) > 0):
 		return "an order is held and released as a whole, so leave out from and lines"
-	case !moves && e.ChangePickupStore:
-		return "change_pickup_store applies only to move and source"
 	case e.To != "" && e.To == e.From:
 		return "from and to are the same location"
 	}

@@ -4104,21 +4104,12 @@ func (x *OrderIntervened) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).String(x.Order).String(x.Action).String(x.Author).String(x.Reason).String(x.To).String(x.From).
 			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
-		if e.Level() >= feature.Parcels && (x.ChangePickupStore) {
-			e.End(e.Fields(1).Bool(x.ChangePickupStore))
-		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Order).String(&x.Action).String(&x.Author).String(&x.Reason).String(&x.To).String(&x.From)
 		state.VisitStructs(v, "lines", &x.Lines)
-		if d.Level() >= feature.Parcels && d.VisitsRare(false) {
-			d.Fields(1).Bool(&x.ChangePickupStore)
-		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(35+len(x.Order)+len(x.Action)+len(x.Author)+len(x.Reason)+len(x.To)+len(x.From)).
 			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
-		if b.Level() >= feature.Parcels && (x.ChangePickupStore) {
-			b.Add(1)
-		}
 	} else {
 		v.String("order", &x.Order)
 		v.String("action", &x.Action)
@@ -4127,9 +4118,6 @@ func (x *OrderIntervened) Visit(v state.Visitor) {
 		v.String("to", &x.To)
 		v.String("from", &x.From)
 		state.VisitStructs(v, "lines", &x.Lines)
-		if v.Level() >= feature.Parcels && state.VisitsRare(v, x.ChangePickupStore) {
-			v.Bool("change_pickup_store", &x.ChangePickupStore)
-		}
 	}
 }
 

@@ -38,12 +38,12 @@ func (c *Claim) locateRank(location string) int {
 }
 
 // RankHold changes the ranks of an open claim. The rank of picked units never falls, because reports of picking may
-// arrive in any order.
-func (b *Book) RankHold(c operators.Context, e *event.HoldRanked) {
+// arrive in any order. It returns the claim's parts.
+func (b *Book) RankHold(c operators.Context, e *event.HoldRanked) []event.HoldPart {
 	key := claimKey(e.Order, e.Attempt)
 	before, isOpen := b.claims.read(c, key)
 	if !isOpen {
-		return
+		return nil
 	}
 	claim := before
 	claim.Ranks = slices.Clone(before.Ranks)
@@ -61,7 +61,7 @@ func (b *Book) RankHold(c operators.Context, e *event.HoldRanked) {
 		}
 	}
 	if len(changed) == 0 {
-		return
+		return claim.Parts
 	}
 	if claim.State == Decided && b.isIndexed(c) {
 		sums := slices.DeleteFunc(sumParts(nil, claim.Parts), func(s placeSum) bool { return !changed[s.at.Location] })
@@ -71,6 +71,7 @@ func (b *Book) RankHold(c operators.Context, e *event.HoldRanked) {
 		b.indexClaim(c, key, &claim, sums)
 	}
 	b.claims.write(c, key, &claim)
+	return claim.Parts
 }
 
 // indexKey returns the row with which a decided claim enters the index of a place.

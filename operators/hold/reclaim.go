@@ -11,6 +11,7 @@ type Shortfall struct {
 	At        Place
 	Units     int64
 	Elsewhere int64 // how many units other locations could promise instead
+	LastOld   int64 // claims up to this number may be older than ranks, so their default rank may be too low
 }
 
 // ReclaimUnits takes the missing units back from the decided holds that lose least, and calls fn with each claim and
@@ -54,8 +55,9 @@ func (b *Book) ReclaimUnits(c operators.Context, r Resource, s Shortfall, budget
 // in the index of the place.
 func (b *Book) chooseLoser(c operators.Context, r Resource, s *Shortfall, first Claim) (loser Claim, units int64) {
 	loser = first
-	if lowest := first.findRank(s.At.Location); lowest != event.RankCart && s.Elsewhere <= 0 {
-		// No order can be served elsewhere, so all unpicked orders lose the same, and the newest goes first.
+	isUnknown := first.Number <= s.LastOld && first.locateRank(s.At.Location) < 0
+	if lowest := first.findRank(s.At.Location); lowest != event.RankCart && (s.Elsewhere <= 0 || isUnknown) {
+		// No order is known to have a replacement, so all unpicked orders lose the same, and the newest goes first.
 		for rank := lowest + 1; rank < event.RankPicking; rank++ {
 			if _, p := operators.Seek(c, b.decided, string(appendRankPrefix(s.At, rank)), ""); p != nil {
 				if other := b.readDecided(c, p.Claim); other.Number > loser.Number {

@@ -33,9 +33,10 @@ func (cs consigner) sendGoods(t Transfer, e *event.ConsignmentMoved) {
 	to, next := cs.resolveShelf(e.Location, e.Pool), t
 	next.Document, next.Known, next.Began = event.NameConsignment(e.Order, e.Claim), true, e.Time
 	next.From, next.Location, next.Pool = e.Parts[0].From.Location, to.at.Location, to.at.Pool
-	isLinked := cs.c.Level() >= feature.Parcels
+	next.Earmark = hold.NewEarmark(e)
+	isLinked, arrived := cs.c.Level() >= feature.Parcels, int64(0)
 	if isLinked {
-		next.Received += cs.adoptReceipts(e, to, sumConsigned(e)-t.Received)
+		arrived = cs.adoptReceipts(e, &next, to)
 	}
 	for _, p := range e.Parts {
 		from := cs.resolveShelf(p.From.Location, p.From.Pool)
@@ -45,11 +46,11 @@ func (cs consigner) sendGoods(t Transfer, e *event.ConsignmentMoved) {
 		next.Sent += p.From.Quantity
 	}
 	// A receipt may have overtaken the shipment.
-	next.Earmark = cs.o.book.ClaimArrived(cs.c, cs.txn, hold.NewEarmark(e), to.at, t.Received)
+	next.Earmark = cs.o.book.ClaimArrived(cs.c, cs.txn, next.Earmark, to.at, t.Received)
 	cs.updateTransfer(t, func(t *Transfer) { *t = next }, to)
 	if isLinked {
 		cs.linkParcel(e, &next)
-		cs.creditParcelsUnderway(to, to.row.OnHand) // a count may have overtaken the shipment too
+		cs.followArrival(&next, to, arrived) // a count may have overtaken the shipment too
 	}
 }
 
@@ -78,6 +79,8 @@ func (tx *txn) receiveTransferred(transfer string, units int64, e *event.StockRe
 	if t.Earmark != nil && t.Location == e.Location { // its order expects it in this pool
 		sh = tx.resolveShelf(t.Location, t.Pool)
 	}
+	t.Document = transfer
+	consigner{tx}.noteStrayReceipt(&t, sh, units, at)
 	scanned := min(units, t.Scanned)
 	units -= scanned
 	if units > 0 {
@@ -87,10 +90,10 @@ func (tx *txn) receiveTransferred(transfer string, units int64, e *event.StockRe
 	if t.Earmark == nil {
 		sh.row.NotFound = sh.row.NotFound.afterReceipt(units, at)
 	}
-	t.Document = transfer
 	tx.notifyGates(sh, t.expectedUnits(), event.GoodsBooked{Kind: event.BookedTransferIn, Document: transfer,
 		Quantity: t.Received + units - t.expectedUnits(), Time: at})
 	tx.updateTransfer(t, func(t *Transfer) { t.Received, t.Scanned = t.Received+units, t.Scanned-scanned }, sh)
+	consigner{tx}.followArrival(&t, sh, units)
 }
 
 // receiveUnreported books units of a transfer that have arrived without a receipt. One that follows adds nothing.
@@ -105,6 +108,7 @@ func (cs consigner) receiveUnreported(t Transfer, units int64, at state.Time) {
 		sh.row.NotFound = sh.row.NotFound.afterReceipt(units, at)
 	}
 	cs.updateTransfer(t, func(t *Transfer) { t.Received, t.Scanned = t.Received+units, t.Scanned+units }, sh)
+	cs.followArrival(&t, sh, units)
 }
 
 // releaseEarmarked lets parts that are on their way arrive as free stock, and returns the others. Those that the store

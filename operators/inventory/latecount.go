@@ -116,9 +116,8 @@ func (ct *counter) finishCount(sh *shelf, k *PendingCount) {
 	}
 	ct.applyCount(sh, k.Book, k.Time, k.Through, k.Document)
 	ct.recorder.noteBooking(sh, before, k.Quantity, k.Time, why)
-	if sh.row.Difference > 0 {
-		consigner{ct.txn}.creditParcels(sh, k.Quantity)
-	}
+	consigner{ct.txn}.backdateArrivals(sh, k.Quantity)
+	consigner{ct.txn}.restoreArrivals(sh)
 	expected := k.Quantity - sh.row.Difference
 	if ct.c.Level() >= feature.Deficits {
 		expected = max(0, expected) // a deficit had its own alert

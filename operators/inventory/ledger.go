@@ -35,6 +35,9 @@ func (tx *txn) bookMovement(sh *shelf, account *int64, units int64, at state.Tim
 			sh.backdated += max(units, -max(0, sh.row.Difference))
 		}
 		tx.recorder.noteBooking(sh, before, units, at, why)
+		if units > 0 {
+			consigner{tx}.restoreArrivals(sh)
+		}
 		return
 	}
 	if sh.row.NotFound != nil && units < 0 {

@@ -275,7 +275,6 @@ func (tx *txn) updateTransfer(t Transfer, change func(t *Transfer), seen *shelf)
 	change(&t)
 	if t.Earmark != nil { // goods that were received elsewhere become a shortfall, unless the store has others
 		t.Earmark = tx.o.book.ClaimArrived(tx.c, tx, t.Earmark, hold.Place{Location: t.Location, Pool: t.Pool}, t.Received-received)
-		consigner{tx}.forgetIfArrived(&t)
 	}
 	excess := max(0, t.Received-t.Sent) - t.Excess
 	t.Excess += excess

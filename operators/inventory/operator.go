@@ -145,10 +145,12 @@ type Operator struct {
 
 	// For shortfalls.
 	HoldRanked operators.In[event.HoldRanked] `name:"hold.ranked" call:"rankHold" since:"feature.ShortfallRanks"`
+	firstRanks operators.Table[FirstRank]     `name:"first_ranks" rows:"MaxShelves"` // as shelves
 
-	// For parcels to pickup stores; see parcels.go.
+	// For parcels to pickup stores; see parcels.go and parcelcounts.go.
 	parcels        operators.Table[ParcelLink]    `name:"parcel_links" lifetime:"TransferKept"`     // by store, number and transfer
 	parcelArrivals operators.Table[ParcelArrival] `name:"parcel_arrivals" lifetime:"MovementsKept"` // as movements, then by transfer
+	strayReceipts  operators.Table[StrayReceipt]  `name:"stray_receipts" lifetime:"TransferKept"`   // by store, transfer, time and pool
 
 	// For work that goes on in steps.
 	pendingCounts operators.Table[PendingCount] `name:"pending_counts" rows:"MaxShelves"`                                                      // as shelves

@@ -11,25 +11,21 @@ import (
 	"anabranch.dev/state"
 )
 
-// A store may report the goods of a consignment without naming its transfer: in a receipt with the number of the parcel
-// or of the order, or as the surplus of a count. This file attributes such units to the consignment, so that they are
-// not added a second time when the order is ready. The reports may arrive in any order.
+// A store may report the goods of a consignment without naming its transfer, in a receipt with the number of the parcel
+// or of the order. This file attributes such units to the consignment, so that they are not added a second time when
+// the order is ready. The reports may arrive in any order.
 
-// ParcelLink leads from a store and a number to a consignment. A consignment that is still in transit also has a link
-// under the number [underway].
+// ParcelLink leads from a store and a number to a consignment.
 type ParcelLink struct {
 	Transfer string `v:"transfer"`
 }
 
-const underway = ""
-
-// ParcelArrival is units of a consignment that were added to a shelf. A count that is reported later may show that
-// they had arrived earlier.
-type ParcelArrival struct {
-	Transfer string     `v:"transfer"`
-	Sent     state.Time `v:"sent"`    // event time
-	Arrived  state.Time `v:"arrived"` // event time
-	Units    int64      `v:"units"`
+// StrayReceipt is units that were received under a transfer's number, although that transfer was not known to bring
+// them to this location. They may be those of a consignment that is reported later.
+type StrayReceipt struct {
+	Pool  string     `v:"pool"`
+	Time  state.Time `v:"time"` // event time
+	Units int64      `v:"units"`
 }
 
 // Limit (stock): Parcels to a pickup store that one receipt or stock count is matched with, and earlier receipts that
@@ -51,19 +47,13 @@ func listNumbers(e *event.ConsignmentMoved) []string {
 	return numbers
 }
 
-// linkParcel lets later receipts and counts find a consignment that has just been sent.
+// linkParcel lets later receipts find a consignment that has just been sent.
 func (cs consigner) linkParcel(e *event.ConsignmentMoved, t *Transfer) {
 	if t.Coming() == 0 {
 		return
 	}
-	for _, number := range append(listNumbers(e), underway) {
+	for _, number := range listNumbers(e) {
 		cs.o.parcels.Set(cs.c, operators.RowKey(t.Location, number, t.Document), ParcelLink{Transfer: t.Document})
-	}
-}
-
-func (cs consigner) forgetIfArrived(t *Transfer) {
-	if t.Coming() == 0 && cs.o.parcels.HasRows(cs.c) {
-		cs.o.parcels.Delete(cs.c, operators.RowKey(t.Location, underway, t.Document))
 	}
 }
 
@@ -95,16 +85,37 @@ func (cs consigner) listParcels(store, number string) (list []Transfer) {
 // countUnreceipted returns the units of a transfer that no receipt has reported, whether or not they have arrived.
 func (t *Transfer) countUnreceipted() int64 { return t.Coming() + t.Scanned }
 
-// receiveByNumber books the units of a receipt that belong to consignments with its number, and returns how many.
-// content is the hash under which the receipt was recorded.
-func (cs consigner) receiveByNumber(e *event.StockReceived, content uint64) (matched int64) {
-	number := cmp.Or(e.Transfer, e.Document)
-	if t, _ := cs.o.transfers.Get(cs.c, e.Transfer); number == "" || t.Known {
+// countExpected is countUnreceipted without the units that the store has reported as lost.
+func (t *Transfer) countExpected() int64 { return max(0, t.Coming()-t.Earmark.Lost) + t.Scanned }
+
+// countOwed returns how many units a transfer has yet to bring to a location, as far as receipts tell.
+func (t *Transfer) countOwed(location string) int64 {
+	if t.Location != location {
 		return 0
 	}
-	for _, t := range cs.listParcels(e.Location, number) {
-		units := min(e.Quantity-matched, t.countUnreceipted())
-		if units > 0 && cs.c.EventTime() >= t.Began-earliestReceipt {
+	return t.countUnreceipted()
+}
+
+// receiveByNumber books the units of a receipt that belong to consignments with its number, and returns how many.
+// A transfer that the receipt names comes first, and lost units come last. content is the hash under which the receipt
+// was recorded.
+func (cs consigner) receiveByNumber(e *event.StockReceived, content uint64) (matched int64) {
+	named, _ := cs.o.transfers.Get(cs.c, e.Transfer)
+	number, most := cmp.Or(e.Transfer, e.Document), e.Quantity-named.countOwed(e.Location)
+	if number == "" || most <= 0 || named.Earmark != nil {
+		return 0
+	}
+	parcels := slices.DeleteFunc(cs.listParcels(e.Location, number), func(t Transfer) bool {
+		return cs.c.EventTime() < t.Began-earliestReceipt
+	})
+	forLost := most
+	for _, t := range parcels {
+		forLost = max(0, forLost-t.countExpected())
+	}
+	for _, t := range parcels {
+		lost := min(forLost, t.countUnreceipted()-t.countExpected())
+		forLost -= lost
+		if units := min(most-matched, t.countExpected()+lost); units > 0 {
 			cs.receiveTransferred(t.Document, units, e)
 			matched += units
 		}
@@ -121,117 +132,106 @@ func (cs consigner) receiveByNumber(e *event.StockReceived, content uint64) (mat
 	return matched
 }
 
-// adoptReceipts attributes up to some units of earlier receipts to a consignment that is being sent to a shelf, and
-// returns how many. Those units are on hand already.
-func (cs consigner) adoptReceipts(e *event.ConsignmentMoved, to *shelf, most int64) (adopted int64) {
-	for i, number := range listNumbers(e) {
-		adopted += cs.adoptSupplied(number, to, most-adopted, e.Time)
-		if i > 0 { // the first number is that of the consignment's own transfer
-			adopted += cs.adoptTransferred(number, to, most-adopted, e.Time)
-		}
+// noteStrayReceipt remembers the units of a receipt that a transfer does not owe to their shelf.
+func (cs consigner) noteStrayReceipt(t *Transfer, sh *shelf, units int64, at state.Time) {
+	units -= t.countOwed(sh.at.Location)
+	if units <= 0 || t.Earmark != nil || cs.c.Level() < feature.Parcels {
+		return
 	}
-	return adopted
+	row := operators.RowKey(sh.at.Location, t.Document) + arrivalKey(at) + sh.at.Pool
+	earlier, _ := cs.o.strayReceipts.Get(cs.c, row)
+	cs.o.strayReceipts.Set(cs.c, row, StrayReceipt{Pool: sh.at.Pool, Time: at, Units: earlier.Units + units})
 }
 
-// adoptSupplied is adoptReceipts for the receipts that have a number as their document, and name no origin.
-func (cs consigner) adoptSupplied(number string, to *shelf, most int64, sent state.Time) (adopted int64) {
+// adoptReceipts adds the units of earlier receipts to a consignment that is being sent to a shelf, and returns the
+// units that have arrived. Those units are on hand already.
+func (cs consigner) adoptReceipts(e *event.ConsignmentMoved, t *Transfer, to *shelf) (arrived int64) {
+	arrived = cs.takeStrayReceipts(t.Document, t, to, t.Received)
+	for _, number := range listNumbers(e) {
+		adopted := cs.adoptSupplied(number, t, to, sumConsigned(e)-t.Received)
+		if number != t.Document {
+			adopted += cs.adoptTransferred(number, t, to, sumConsigned(e)-t.Received-adopted)
+		}
+		t.Received, arrived = t.Received+adopted, arrived+adopted
+	}
+	return arrived
+}
+
+// adoptSupplied adopts up to some units of the receipts that have a number as their document, and name no origin.
+func (cs consigner) adoptSupplied(number string, t *Transfer, to *shelf, most int64) (adopted int64) {
 	prefix := documentKey(kindReceived, number, to.at.Location)
 	for _, row := range cs.limitMatches(cs.o.documents.FirstKeys(cs.c, prefix, maxMatchedParcels+1)) {
 		receipt, _ := cs.o.documents.Get(cs.c, row)
 		units := min(most-adopted, receipt.Quantity-receipt.Matched)
-		if units <= 0 || receipt.Content != hashMovement(receipt.Quantity, "") || receipt.Time < sent-earliestReceipt {
+		if units <= 0 || receipt.Content != hashMovement(receipt.Quantity, "") || receipt.Time < t.Began-earliestReceipt {
 			continue
 		}
 		receipt.Matched += units
 		cs.o.documents.Set(cs.c, row, receipt)
 		cs.accounts.Supplier += units
 		cs.accounts.InTransit -= units
-		pool := operators.SplitRowKey(row[len(prefix):])[0]
-		if from := cs.resolveShelf(to.at.Location, pool); from != to { // the order expects the units in its own pool
-			out := journal.Cause{Kind: journal.TransferOut, Document: number, Detail: to.at.Location}
-			in := journal.Cause{Kind: journal.TransferIn, Document: number}
-			cs.bookMovement(from, &cs.accounts.InTransit, -units, receipt.Time, out)
-			cs.bookMovement(to, &cs.accounts.InTransit, units, receipt.Time, in)
-		}
+		cs.placeAdopted(t, to, operators.SplitRowKey(row[len(prefix):])[0], units, receipt.Time)
 		adopted += units
 	}
 	return adopted
 }
 
-// adoptTransferred is adoptReceipts for the receipts that name a number as their transfer, although no such transfer
-// was sent.
-func (cs consigner) adoptTransferred(number string, to *shelf, most int64, sent state.Time) (adopted int64) {
-	t, _ := cs.o.transfers.Get(cs.c, number)
-	adopted = min(most, t.Received)
-	if t.Known || adopted <= 0 || t.Began < sent-earliestReceipt {
+// adoptTransferred adopts up to some units of the store's receipts that name a number as their transfer, as far as no
+// such transfer was sent there.
+func (cs consigner) adoptTransferred(number string, t *Transfer, to *shelf, most int64) (adopted int64) {
+	named, _ := cs.o.transfers.Get(cs.c, number)
+	spare := named.Received - named.Scanned
+	if named.Location == to.at.Location {
+		spare = min(spare, named.Received-named.Sent)
+	}
+	if adopted = cs.takeStrayReceipts(number, t, to, min(most, spare)); adopted == 0 {
 		return 0
 	}
-	cs.updateTransfer(t, func(t *Transfer) { t.Received -= adopted }, to)
-	if adopted == t.Received {
+	cs.updateTransfer(named, func(named *Transfer) { named.Received -= adopted }, to)
+	if !named.Known && adopted == named.Received {
 		cs.o.transfers.Delete(cs.c, number)
 		cs.o.transferTimer.Clear(cs.c, number)
 	}
 	return adopted
 }
 
-// noteArrival remembers units of a transfer that were added to a shelf, if the transfer is a consignment.
-func (cs consigner) noteArrival(t *Transfer, sh *shelf, units int64, at state.Time) {
-	if t.Earmark == nil || at <= sh.row.Counted || cs.c.Level() < feature.Parcels {
-		return
-	}
-	row := movementKey(sh.at, at) + t.Document
-	earlier, _ := cs.o.parcelArrivals.Get(cs.c, row)
-	arrival := ParcelArrival{Transfer: t.Document, Sent: t.Began, Arrived: at, Units: earlier.Units + units}
-	cs.o.parcelArrivals.Set(cs.c, row, arrival)
-}
-
-// creditParcels explains the surplus of a shelf's last count by consignments that were in transit at the time of the
-// count. It credits them with no more units than were counted.
-func (cs consigner) creditParcels(sh *shelf, counted int64) {
-	credited := cs.backdateArrivals(sh, counted)
-	cs.creditParcelsUnderway(sh, counted-credited)
-}
-
-// backdateArrivals moves up to some units of the arrivals after a shelf's last count to the time before the count, as
-// far as the count has a surplus. It returns how many.
-func (cs consigner) backdateArrivals(sh *shelf, most int64) (moved int64) {
-	if !cs.o.parcelArrivals.HasRows(cs.c) {
+// takeStrayReceipts gives a consignment up to some units of its store's stray receipts with a number. It returns how
+// many.
+func (cs consigner) takeStrayReceipts(number string, t *Transfer, to *shelf, most int64) (taken int64) {
+	if most <= 0 {
 		return 0
 	}
 	var rows []string
-	from := movementKey(sh.at, sh.row.Counted+1)
-	cs.o.parcelArrivals.ScanFrom(cs.c, sh.at.Key(), from, func(row string, _ *ParcelArrival) bool {
+	prefix := operators.RowKey(to.at.Location, number)
+	from := prefix + arrivalKey(t.Began-earliestReceipt)
+	cs.o.strayReceipts.ScanFrom(cs.c, prefix, from, func(row string, _ *StrayReceipt) bool {
 		rows = append(rows, row)
 		return len(rows) <= maxMatchedParcels
 	})
 	for _, row := range cs.limitMatches(rows) {
-		a, _ := cs.o.parcelArrivals.Get(cs.c, row)
-		units := min(most-moved, sh.row.Difference, a.Units)
-		if units <= 0 || a.Sent >= sh.row.Counted {
-			continue
+		receipt, _ := cs.o.strayReceipts.Get(cs.c, row)
+		units := min(most-taken, receipt.Units)
+		if units == 0 {
+			break
 		}
-		why := journal.Cause{Kind: journal.TransferIn, Document: a.Transfer}
-		cs.bookMovement(sh, &cs.accounts.InTransit, units, sh.row.Counted-1, why)
-		why.Kind = journal.Void
-		cs.bookMovement(sh, &cs.accounts.InTransit, -units, a.Arrived, why)
-		a.Units -= units
-		cs.o.parcelArrivals.Set(cs.c, row, a)
-		moved += units
+		if receipt.Units -= units; receipt.Units == 0 {
+			cs.o.strayReceipts.Delete(cs.c, row)
+		} else {
+			cs.o.strayReceipts.Set(cs.c, row, receipt)
+		}
+		cs.placeAdopted(t, to, receipt.Pool, units, receipt.Time)
+		taken += units
 	}
-	return moved
+	return taken
 }
 
-// creditParcelsUnderway lets up to some units of consignments arrive just before a shelf's last count, as far as the
-// count has a surplus.
-func (cs consigner) creditParcelsUnderway(sh *shelf, most int64) {
-	if min(most, sh.row.Difference, sh.row.InTransit) <= 0 || !cs.o.parcels.HasRows(cs.c) {
-		return
+// placeAdopted moves units that were received into a pool of the store to the shelf on which their order expects them.
+func (cs consigner) placeAdopted(t *Transfer, to *shelf, pool string, units int64, at state.Time) {
+	if from := cs.resolveShelf(to.at.Location, pool); from != to {
+		out := journal.Cause{Kind: journal.TransferOut, Document: t.Document, Detail: to.at.Location}
+		in := journal.Cause{Kind: journal.TransferIn, Document: t.Document}
+		cs.bookMovement(from, &cs.accounts.InTransit, -units, at, out)
+		cs.bookMovement(to, &cs.accounts.InTransit, units, at, in)
 	}
-	for _, t := range cs.listParcels(sh.at.Location, underway) {
-		units := min(most, sh.row.Difference, t.Coming()-t.Earmark.Lost)
-		if units > 0 && t.Pool == sh.at.Pool && t.Began < sh.row.Counted {
-			cs.receiveUnreported(t, units, sh.row.Counted-1)
-			most -= units
-		}
-	}
+	cs.noteArrival(t, to, units, at)
 }

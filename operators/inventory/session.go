@@ -296,6 +296,5 @@ func (v *comparison) bookGap(b *Balance, units int64, at state.Time, document st
 		}
 		b.History, deficit = pastCounts(b.History).afterBooking(0, booked+deficit-remaining), remaining
 		b.followTaken(0, 0, -booked)
-		consigner{v.tx}.creditParcelsUnderway(sh, booked)
 	}
 }

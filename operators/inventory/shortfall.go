@@ -9,9 +9,24 @@ import (
 	"anabranch.dev/operators/hold"
 )
 
+// FirstRank is kept for each shelf of an upgraded cluster at which an order has sent a rank. Orders sent no ranks before
+// the upgrade, so an earlier claim without a rank may be that of a ready pickup.
+type FirstRank struct {
+	LastOld int64 `v:"last_old"` // the number of the shelf's last claim at that time
+}
+
 // rankHold records how much an order would lose in a shortfall. It changes no shelf.
 func (o *Operator) rankHold(c operators.Context, e *event.HoldRanked) error {
-	o.book.RankHold(c, e)
+	parts := o.book.RankHold(c, e)
+	if operators.IsFoundedSince(c, feature.ShortfallRanks) {
+		return nil
+	}
+	tx := o.beginTxn(c)
+	for _, p := range parts {
+		if at := (hold.Place{Location: p.Location, Pool: p.Pool}); o.firstRanks.Stored(c, at.Key()) == nil {
+			o.firstRanks.Set(c, at.Key(), FirstRank{LastOld: tx.Marks(at).Last})
+		}
+	}
 	return nil
 }
 
@@ -45,7 +60,8 @@ func (tx *txn) reclaimShelves() {
 		}
 		s := hold.Shortfall{At: sh.at, Units: short}
 		if budget > 0 && isRanked {
-			s.Elsewhere = tx.countElsewhere(sh.at.Location, short)
+			first, _ := tx.o.firstRanks.Get(tx.c, sh.at.Key())
+			s.Elsewhere, s.LastOld = tx.countElsewhere(sh.at.Location, short), first.LastOld
 		}
 		if budget, short = tx.o.book.ReclaimUnits(tx.c, tx, s, budget, noteLoss); budget == 0 && short > 0 {
 			sh.unfinished = true

@@ -141,8 +141,10 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.styleEnquiries = operators.Keeps[StyleEnquiry](d, "style_enquiries", operators.Lifetime(styleEnquiryKept))
 	o.HoldRanked = operators.On(d, "hold.ranked", o.rankHold)
 	o.HoldRanked.Since = feature.ShortfallRanks
+	o.firstRanks = operators.Keeps[FirstRank](d, "first_ranks", operators.MaxRows(MaxShelves))
 	o.parcels = operators.Keeps[ParcelLink](d, "parcel_links", operators.Lifetime(TransferKept))
 	o.parcelArrivals = operators.Keeps[ParcelArrival](d, "parcel_arrivals", operators.Lifetime(MovementsKept))
+	o.strayReceipts = operators.Keeps[StrayReceipt](d, "stray_receipts", operators.Lifetime(TransferKept))
 	o.pendingCounts = operators.Keeps[PendingCount](d, "pending_counts", operators.MaxRows(MaxShelves))
 	o.countSteps = operators.OnSteps(d, "count", operators.Steps{Bound: stepMovements, Since: feature.SteppedScans}, o.continueCount)
 	o.noticeRound = operators.Keeps[NoticeRound](d, "notice_round", operators.MaxRows(1))
@@ -1132,6 +1134,22 @@ func (x *Unmet) Visit(v state.Visitor) {
 	}
 }
 
+func (x *ParcelArrival) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Transfer).Int(int64(x.Sent)).Int(int64(x.Arrived)).Int(x.Units).Int(x.Backdated))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Transfer).Int((*int64)(&x.Sent)).Int((*int64)(&x.Arrived)).Int(&x.Units).Int(&x.Backdated)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(41 + len(x.Transfer))
+	} else {
+		v.String("transfer", &x.Transfer)
+		v.Time("sent", &x.Sent)
+		v.Time("arrived", &x.Arrived)
+		v.Int("units", &x.Units)
+		v.Int("backdated", &x.Backdated)
+	}
+}
+
 func (x *ParcelLink) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).String(x.Transfer))
@@ -1144,17 +1162,16 @@ func (x *ParcelLink) Visit(v state.Visitor) {
 	}
 }
 
-func (x *ParcelArrival) Visit(v state.Visitor) {
+func (x *StrayReceipt) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).String(x.Transfer).Int(int64(x.Sent)).Int(int64(x.Arrived)).Int(x.Units))
+		e.End(e.Fields(3).String(x.Pool).Int(int64(x.Time)).Int(x.Units))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(4).String(&x.Transfer).Int((*int64)(&x.Sent)).Int((*int64)(&x.Arrived)).Int(&x.Units)
+		d.Fields(3).String(&x.Pool).Int((*int64)(&x.Time)).Int(&x.Units)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(32 + len(x.Transfer))
+		b.Add(23 + len(x.Pool))
 	} else {
-		v.String("transfer", &x.Transfer)
-		v.Time("sent", &x.Sent)
-		v.Time("arrived", &x.Arrived)
+		v.String("pool", &x.Pool)
+		v.Time("time", &x.Time)
 		v.Int("units", &x.Units)
 	}
 }
@@ -1326,6 +1343,18 @@ func (x *TransferEnds) Visit(v state.Visitor) {
 	} else {
 		v.String("from", &x.From)
 		v.String("to", &x.To)
+	}
+}
+
+func (x *FirstRank) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.LastOld))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.LastOld)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("last_old", &x.LastOld)
 	}
 }
 

@@ -3,7 +3,6 @@ package order
 import (
 	"slices"
 
-	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/deadline"
@@ -15,7 +14,7 @@ import (
 // CodeInterventionRefused refuses what a person wants done with an order.
 //
 // Dead letter: A manual order intervention has fields that are invalid for its action, or applies to none of the
-// order's units. Or it would change a pickup store, and does not set `change_pickup_store`.
+// order's units.
 // Remedy: Check the order, and send a corrected intervention.
 const CodeInterventionRefused = "intervention_refused"
 
@@ -68,7 +67,7 @@ func (in *intervener) applyIntervention(p *intake.Parked) error {
 	if e.From != "" {
 		move.From = []string{e.From}
 	}
-	obstacle := in.mover.beginMove(move, p.Parts, e.ChangePickupStore || in.level < feature.Parcels)
+	obstacle := in.mover.beginMove(move, p.Parts)
 	if obstacle != "" {
 		return refuseIntervention(obstacle)
 	}

@@ -32,14 +32,10 @@ type mover struct {
 
 // beginMove starts an attempt for the movable units of some lines, or with none of all. If it can't, it changes
 // nothing and says why.
-func (mv *mover) beginMove(m *orderrow.Move, only []event.HoldPart, mayChangeStore bool) (obstacle string) {
+func (mv *mover) beginMove(m *orderrow.Move, only []event.HoldPart) (obstacle string) {
 	demands, obstacle := m.ListDemands(&mv.rows, only)
 	if obstacle != "" {
 		return obstacle
-	}
-	if store := mv.head.ReadExtras().Store; m.ChangesStore && store != "" && !mayChangeStore {
-		return "the customer expects to collect the order at " + store + "; " +
-			"to change the pickup store, set change_pickup_store (--change-pickup-store)"
 	}
 	for i := range demands {
 		mv.rows.SetDemand(&demands[i])

@@ -100,7 +100,7 @@ func (en *enforcer) seekOtherPlace(overdue []orderrow.Deadline) {
 	miss.Sought = en.c.LogTime()
 	en.misses.Set(en.c, d.MissRow(), miss)
 	move := &orderrow.Move{From: []string{d.Location}, FirstAttempt: d.Attempt, Reason: describeMiss(d) + " at " + d.Location}
-	obstacle := en.mover.beginMove(move, nil, true) // only a store that the customer has not chosen is changed
+	obstacle := en.mover.beginMove(move, nil)
 	if obstacle != "" {
 		en.changes.recordMove(move, event.ChangeNotMoved, obstacle, nil)
 	}

@@ -81,7 +81,7 @@ func (pk *picking) applyProgress(p *intake.Parked) error {
 	if len(locations) == 0 && (pk.head.Reserved > 0 || !pk.rows.HasShipped()) {
 		return operators.Rejectf(CodeNothingReserved, "nothing is reserved at %s", cmp.Or(operators.Public(p.Location), "any location"))
 	}
-	pk.ranker.rankPicked(p.Location, ready, awaitsGoods)
+	pk.rankPicked(locations, newest, ready, awaitsGoods)
 	isAccepted := false
 	for _, location := range locations {
 		ready := ready && !(awaitsGoods && location == x.Store) // the customer is called once, when all is there

@@ -60,21 +60,30 @@ func (rk *ranker) rankReserved(findRank func(*orderrow.ReservedPart) int64) {
 	rk.sendRanks(parts)
 }
 
-// rankPicked follows a report that a location is picking the order, or has it ready. "" stands for all locations.
-// awaitsGoods says that the store of a pickup cannot call the customer yet.
-func (rk *ranker) rankPicked(location string, isReady, awaitsGoods bool) {
-	store := rk.head.ReadExtras().Store
-	rk.rankReserved(func(p *orderrow.ReservedPart) int64 {
+// rankPicked follows a report that locations are picking the order, or have it ready. It sends nothing for a repeated
+// report. newest has the last attempt that gave each location units. awaitsGoods says that the store of a pickup cannot
+// call the customer yet.
+func (pk *picking) rankPicked(locations []string, newest map[string]int64, isReady, awaitsGoods bool) {
+	if !pk.ranker.isOn() {
+		return
+	}
+	changed := map[string]int64{}
+	for _, location := range locations {
+		rank := event.RankPacked
 		switch {
-		case location != "" && p.Location != location:
-			return 0
 		case !isReady:
-			return event.RankPicking
-		case p.Location == store && !awaitsGoods:
-			return event.RankCalled
+			rank = event.RankPicking
+		case location == pk.head.ReadExtras().Store && !awaitsGoods:
+			rank = event.RankCalled
 		}
-		return event.RankPacked
-	})
+		if progress := pk.rows.ReadProgress(location); progress.Attempt < newest[location] || progress.Rank < rank {
+			progress.Rank, changed[location] = rank, rank
+			pk.progress.Set(pk.c, location, progress)
+		}
+	}
+	if len(changed) > 0 {
+		pk.ranker.rankReserved(func(p *orderrow.ReservedPart) int64 { return changed[p.Location] })
+	}
 }
 
 // rankImported ranks the reservations that an import has brought.

@@ -95,3 +95,57 @@ func TestReadyPickupOutlastsUndecidedOrder(t *testing.T) {
 		}
 	}
 }
+
+// Below the level, a ready pickup sent no rank. It must not lose before a newer pickup that nobody has picked.
+func TestPickupReadyBeforeUpgradeOutlastsNewerPickup(t *testing.T) {
+	rig, err := operatortest.NewRigAt(feature.ShortfallRanks-1, 1, buildPlan(t), start)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, location := range []string{"shop", "mall"} {
+		tell(t, rig, "location", &event.Location{Location: location})
+		tell(t, rig, "stock.counted", &event.StockCounted{SKU: "A", Location: location, Quantity: 2})
+	}
+	placePickup := func(number string) {
+		pickup := newOrder(number, event.Line{Line: 1, SKU: "A", Quantity: 1})
+		pickup.Pickup = &event.Pickup{Location: "shop"}
+		tell(t, rig, "order.placed", pickup)
+	}
+	placePickup("old")
+	tell(t, rig, "order.ready", &event.OrderProgress{Order: "old"})
+	if err := rig.Raise(feature.ShortfallRanks); err != nil {
+		t.Fatal(err)
+	}
+	placePickup("new")
+	var losers []string
+	for _, r := range tell(t, rig, "stock.adjusted", &event.StockAdjusted{SKU: "A", Location: "shop", Quantity: -1}).Records {
+		if r.Type == "allocation.released" {
+			losers = append(losers, r.Key)
+		}
+	}
+	if !slices.Equal(losers, []string{"new"}) {
+		t.Fatalf("the shortfall takes from %v; want new", losers)
+	}
+}
+
+func TestRepeatedProgressSendsNoRank(t *testing.T) {
+	n := newNetwork(retailPlan(t), 1)
+	n.Tell("location", &event.Location{Location: "shop"})
+	n.Tell("stock.counted", &event.StockCounted{SKU: "A", Location: "shop", Quantity: 1})
+	n.Settle()
+	n.Tell("order.placed", newOrder("O", event.Line{SKU: "A", Quantity: 1}))
+	n.Settle()
+	for i, step := range []struct {
+		report string
+		isNews bool
+	}{
+		{"order.picking", true}, {"order.picking", false},
+		{"order.ready", true}, {"order.ready", false}, {"order.picking", false},
+	} {
+		n.Deliver(step.report, &event.OrderProgress{Order: "O"})
+		if isSent := n.Waits("hold.ranked"); isSent != step.isNews {
+			t.Errorf("report %d, %s: a rank is sent: %t; want %t", i, step.report, isSent, step.isNews)
+		}
+		n.Settle()
+	}
+}

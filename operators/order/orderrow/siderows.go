@@ -31,6 +31,8 @@ type Progress struct {
 	ReadyAt state.Time `v:"ready_at" since:"feature.Deadlines" rare:"true"` // when the customer was told
 	Shipped int64      `v:"shipped" since:"feature.Deadlines" rare:"true"`  // the order's attempt when the location last sent a part of it
 	Blamed  int64      `v:"blamed" since:"feature.Deadlines" rare:"true"`   // the last attempt for which a missed deadline has lowered its score
+
+	Rank int64 `v:"rank" since:"feature.ShortfallRanks" rare:"true"` // that the SKUs were told for the units of Attempt
 }
 
 // Verdict says how a shipment's promise has been counted for reports, under its location and its document. Only a late

@@ -87,7 +87,7 @@ func (h *Head) MostBytes() int {
 	}
 	if x := h.Extras; x != nil {
 		n += fields + 2*len(x.Store) + len(x.Service) + len(x.Reservation) + len(x.Owner) + len(x.Preferred) + len(x.LocationGroup)
-		n += x.Move.mostBytes() + x.Hold.mostBytes()
+		n += x.Move.mostBytes() + x.Hold.mostBytes() + len(x.FormerStore)
 		if x.Discounts != nil {
 			n += maxDiscountsBytes
 		}

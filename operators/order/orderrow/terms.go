@@ -83,7 +83,7 @@ func (h *Head) ReadTerms(t *terms.Terms) {
 // setDelivery notes how the order is to reach its customer.
 func (h *Head) setDelivery(pickup *event.Pickup, service string) {
 	x := h.EditExtras()
-	x.Pickup, x.Service, x.Store = pickup, service, ""
+	x.Pickup, x.Service, x.Store, x.FormerStore = pickup, service, "", ""
 	if pickup != nil {
 		x.Store = pickup.Location
 	}

@@ -556,26 +556,38 @@ func (x *Rejection) Visit(v state.Visitor) {
 func (x *Progress) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Int(x.Attempt).Bool(x.Ready))
-		if e.Level() >= feature.Deadlines && (x.ReadyAt != 0 || x.Shipped != 0 || x.Blamed != 0) {
+		if e.Level() >= feature.Deadlines && (x.ReadyAt != 0 || x.Shipped != 0 || x.Blamed != 0 || x.Rank != 0) {
 			e.End(e.Fields(3).Int(int64(x.ReadyAt)).Int(x.Shipped).Int(x.Blamed))
+		}
+		if e.Level() >= feature.ShortfallRanks && (x.Rank != 0) {
+			e.End(e.Fields(1).Int(x.Rank))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).Int(&x.Attempt).Bool(&x.Ready)
 		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
 			d.Fields(3).Int((*int64)(&x.ReadyAt)).Int(&x.Shipped).Int(&x.Blamed)
 		}
+		if d.Level() >= feature.ShortfallRanks && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.Rank)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(10)
-		if b.Level() >= feature.Deadlines && (x.ReadyAt != 0 || x.Shipped != 0 || x.Blamed != 0) {
+		if b.Level() >= feature.Deadlines && (x.ReadyAt != 0 || x.Shipped != 0 || x.Blamed != 0 || x.Rank != 0) {
 			b.Add(27)
+		}
+		if b.Level() >= feature.ShortfallRanks && (x.Rank != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.Int("attempt", &x.Attempt)
 		v.Bool("ready", &x.Ready)
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.ReadyAt != 0 || x.Shipped != 0 || x.Blamed != 0) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.ReadyAt != 0 || x.Shipped != 0 || x.Blamed != 0 || x.Rank != 0) {
 			v.Time("ready_at", &x.ReadyAt)
 			v.Int("shipped", &x.Shipped)
 			v.Int("blamed", &x.Blamed)
+		}
+		if v.Level() >= feature.ShortfallRanks && state.VisitsRare(v, x.Rank != 0) {
+			v.Int("rank", &x.Rank)
 		}
 	}
 }

@@ -21,8 +21,6 @@ type intervention struct {
 	To     string      `json:"to,omitempty"`
 	From   string      `json:"from,omitempty"`
 	Lines  []movedLine `json:"lines,omitempty"`
-
-	ChangePickupStore bool `json:"change_pickup_store,omitempty"`
 }
 
 type movedLine struct {
@@ -71,8 +69,6 @@ func newIntervention(action, short, long, exampleFlags string) *cobra.Command {
 	if action == event.InterventionMove || action == event.InterventionSource {
 		flags.StringVar(&body.From, "from", "", "only the units that are reserved at this location")
 		flags.StringSliceVar(&lines, "line", nil, "only this order line, or LINE:QUANTITY for part of it; may be repeated")
-		flags.BoolVar(&body.ChangePickupStore, "change-pickup-store", false,
-			"allow a change of the store at which the customer collects the order")
 	}
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
 		for _, name := range []string{"to", "author", "reason"} {

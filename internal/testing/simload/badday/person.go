@@ -85,6 +85,5 @@ func (s *shop) intervene(o *order, e event.OrderIntervened) {
 	s.counts["person: "+e.Action]++
 	o.wasMoved, o.changed = true, s.now
 	e.Order, e.Author, e.Reason = o.number, "dispatcher", "listed"
-	e.ChangePickupStore = e.Action == event.InterventionMove || e.Action == event.InterventionSource
 	s.sendAbout(&o.purchase, 0, "order.intervened", &e)
 }

@@ -9,7 +9,6 @@
   import Dialog from "$ui/Dialog.svelte";
   import Form from "$ui/Form.svelte";
   import Notice from "$ui/Notice.svelte";
-  import Tick from "$ui/Tick.svelte";
   import CostComparison from "./CostComparison.svelte";
   import SuggestedInput from "./SuggestedInput.svelte";
   import { type Action, actionTexts, intervene } from "./interventions";
@@ -37,7 +36,6 @@
   let to = $state("");
   let from = $state("");
   let reason = $state("");
-  let changesStore = $state(false);
   // Half a name would only be refused, so the preview waits for a pause in the typing.
   $effect(() => {
     const name = typed.trim();
@@ -45,12 +43,7 @@
     return () => clearTimeout(timer);
   });
 
-  const wish = $derived({
-    action,
-    to: to || undefined,
-    from: from || undefined,
-    change_pickup_store: changesStore || undefined,
-  });
+  const wish = $derived({ action, to: to || undefined, from: from || undefined });
   const isComplete = $derived(action !== "move" || to !== "");
   const seesPreviews = session.allows("/v1/orders/{order}/previews", "post");
   // A preview holds up its group as long as a decision does, so it is not repeated.
@@ -62,6 +55,11 @@
     { everyMs: 0 },
   );
   const after = $derived(preview.value && !preview.error ? describeServing(preview.value) : undefined);
+  const changesStore = $derived.by(() => {
+    if (!moves || !order.pickup?.location || order.pickup.ship_to_store) return false;
+    const store = to || (preview.error ? undefined : preview.value?.pickup?.location);
+    return Boolean(store) && store !== order.pickup.location;
+  });
   const isRefused = $derived(hasStatus(preview.error, 409));
   const isPreviewed = $derived(to === typed.trim() && (preview.value !== undefined || preview.error !== undefined));
 
@@ -98,10 +96,8 @@
         </select>
       </label>
     {/if}
-    {#if moves && order.pickup && !order.pickup.ship_to_store}
-      <Tick label={t("The customer will collect the order at the new location")}>
-        <input type="checkbox" bind:checked={changesStore} />
-      </Tick>
+    {#if changesStore}
+      <Notice tone="warn" title={t("The customer will have to collect the order at another store")} />
     {/if}
     {#if seesPreviews}<CostComparison {order} {after} />{/if}
     {#if preview.error}

@@ -6,9 +6,7 @@ import { writeOnce } from "$lib/write";
 import { describeServing, findCostCurrency, type Order, sumCost } from "./serving";
 
 export type Action = "move" | "source" | "hold" | "release";
-export type Wish = Pick<Body<"/v1/orders/{order}/interventions">, "to" | "from" | "change_pickup_store"> & {
-  action: Action;
-};
+export type Wish = Pick<Body<"/v1/orders/{order}/interventions">, "to" | "from"> & { action: Action };
 
 export const actionTexts: Record<Action, { button: string; submit: string; about: string }> = {
   move: {
