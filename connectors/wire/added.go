@@ -8,8 +8,9 @@ import (
 	"anabranch.dev/operators/event"
 )
 
-// Earlier releases knew no utm of a click, no cost of an advertisement and no case of a feedback. They applied an event
-// that had such a field in any form, and told the field as unknown. That goes on for the forms that can't be used.
+// Earlier releases knew no utm of a click, no cost of an advertisement, no case of a feedback and no tracking of a
+// shipment. They applied an event that had such a field in any form, and told the field as unknown. That goes on for
+// the forms that can't be used.
 
 // leaveOutUnusable takes those fields out of an event that was just visited. They are its last, so if the first fault
 // is in one of them, all others are sound.
@@ -31,6 +32,14 @@ func (r *reader) leaveOutUnusable(payload any) {
 	case *event.FeedbackGiven:
 		if r.isFaultIn("case") {
 			r.leaveUnread("case")
+		}
+	case *event.OrderShipped:
+		if r.isFaultIn("carrier") {
+			r.leaveUnread("carrier")
+			r.String("tracking_number", &e.TrackingNumber) // the fault has ended the visit before it
+		}
+		if r.isFaultIn("tracking_number") {
+			r.leaveUnread("tracking_number")
 		}
 	}
 }

@@ -15,6 +15,7 @@ func TestAddedFieldsRefuseNothingThatWasApplied(t *testing.T) {
 		ad       = `"type":"ad.shown","campaign":"autumn"`
 		click    = `"type":"product.viewed","sku":"mug","url":"/?utm_campaign=autumn"`
 		feedback = `"type":"feedback.given","kind":"praise"`
+		shipment = `"type":"order.shipped","order":"O"`
 	)
 	d := newDecoder(t)
 	for _, c := range []struct{ fields, added, told string }{
@@ -30,6 +31,10 @@ func TestAddedFieldsRefuseNothingThatWasApplied(t *testing.T) {
 		{click, `"timezone":"Mars/Olympus"`, "timezone"},
 		{click, `"timezone":{"offset":60}`, "timezone"},
 		{feedback, `"case":4711`, "case"},
+		{shipment + `,"carrier":"DHL"`, `"tracking_number":4711`, "tracking_number"},
+		{shipment + `,"tracking_number":"4711"`, `"carrier":{"name":"DHL"}`, "carrier"},
+		{shipment, `"carrier":7,"tracking_number":["1","2"]`, "carrier tracking_number"},
+		{shipment + `,"cumulative":"perhaps"`, `"carrier":7`, "!wrong_type cumulative"},
 		{ad + `,"clicked":"yes"`, `"cost":1`, "!wrong_type clicked"},
 		{`"type":"promotion.clicked"`, `"utm":{"campaign":"spring","source":7}`, "!wrong_type utm.source"},
 	} {
