@@ -133,7 +133,7 @@ func (a *importAPI) convertToImport(e *operators.Event, row *pastRow) bool {
 	case *event.OrderCancelled:
 		asOrder(&event.OrderImported{Order: v.Order, Cancelled: v})
 	case *event.OrderShipped:
-		asOrder(&event.OrderImported{Order: v.Order, Shipped: v})
+		asOrder(&event.OrderImported{Order: v.Order, Shipped: a.trimShipment(v)})
 	case *event.OrderCollected:
 		asOrder(&event.OrderImported{Order: v.Order, Shipped: &event.OrderShipped{Order: v.Order, Document: v.Document, Location: v.Location, Lines: v.Lines, Substitutes: v.Substitutes}})
 	case *event.SaleCompleted:
@@ -216,4 +216,12 @@ func (a *importAPI) trimProduct(payload state.Visitable) state.Visitable {
 		return product.TrimToLevel(uint64(levels.ReadLevel()))
 	}
 	return payload
+}
+
+// trimShipment drops the tracking while the cluster cannot store it. The leader trims only live shipments.
+func (a *importAPI) trimShipment(shipped *event.OrderShipped) *event.OrderShipped {
+	if levels, ok := a.Cluster.(connectors.LevelReader); ok {
+		return shipped.TrimToLevel(uint64(levels.ReadLevel())).(*event.OrderShipped)
+	}
+	return shipped
 }

@@ -192,3 +192,19 @@ func TestNamesImportedAfterTheUpgradeAreNoRepeat(t *testing.T) {
 		t.Errorf("ids = %q; want the name to count only after the upgrade", ids)
 	}
 }
+
+func TestTrackingIsDroppedFromImportsUntilTheUpgrade(t *testing.T) {
+	cluster := &idRecorder{level: feature.Parcels - 1}
+	api := newHandler(t, nil, func(c *httpapi.Config) { c.Cluster = cluster })
+	send := func(fields string) {
+		const shipped = "'type':'order.shipped','time':'2024-01-02T10:00:00Z','order':'O','document':'S'"
+		call(t, api, "POST", "/v1/imports", vary("{'rows':[{'event':{"+shipped+fields+"}}]}", "'", `"`))
+	}
+	send("")
+	send(",'carrier':'DHL'")
+	cluster.level = feature.Parcels
+	send(",'carrier':'DHL'")
+	if ids := cluster.ids; len(ids) != 3 || ids[0] != ids[1] || ids[1] == ids[2] {
+		t.Errorf("ids = %q; want the carrier to count only after the upgrade", ids)
+	}
+}
