@@ -17,6 +17,7 @@ import (
 type shipmentLog struct {
 	*call
 	*shipmentList
+	documentLog *intake.DocumentLog
 
 	lines []*orderrow.Line // memory that calls reuse
 }
@@ -46,7 +47,7 @@ func (lg *shipmentLog) mayHaveShipments() bool {
 
 // addShipment lists a shipment to the customer, or a collection.
 func (lg *shipmentLog) addShipment(p *intake.Parked, sent *releaseBatch, isInHistory bool) {
-	isAsDecided := lg.head.Attempt == 1 && lg.head.Releases == 0 && lg.head.Reserved == 0
+	isAsDecided := lg.head.Attempt == 1 && lg.head.Releases == 0 && lg.head.Reserved == 0 && !lg.awaitsSupply()
 	if lg.level < feature.Parcels || len(sent.claims) > 0 && (isInHistory || isAsDecided) && lg.mayBeImplied(p) {
 		return
 	}
@@ -55,6 +56,12 @@ func (lg *shipmentLog) addShipment(p *intake.Parked, sent *releaseBatch, isInHis
 		s.State = event.ChangeCollected
 	}
 	lg.addReport(p, s)
+}
+
+// awaitsSupply reports whether backordered units will follow in another shipment.
+func (lg *shipmentLog) awaitsSupply() bool {
+	isBackordered := func(l *orderrow.Line) bool { return l.Backordered > 0 }
+	return lg.head.Backorder && slices.ContainsFunc(lg.rows.ListLines(nil), isBackordered)
 }
 
 // addParcelToStore lists a parcel to the store of a pickup, which always enters the history.
@@ -163,5 +170,11 @@ func sumShipped(lines []orderrow.ShippedLine) map[string]int64 {
 
 // mayHaveLeft reports whether a shipment agrees with the location that an event names, if any.
 func mayHaveLeft(s *orderrow.Shipment, location string) bool {
-	return location == "" || s.Location == "" || s.Location == location
+	if location == "" || s.Location != "" {
+		return location == "" || s.Location == location
+	}
+	isThere := func(p event.Part) bool { return p.Location == location }
+	return len(s.Lines) == 0 || slices.ContainsFunc(s.Lines, func(l orderrow.ShippedLine) bool {
+		return len(l.Parts) == 0 || slices.ContainsFunc(l.Parts, isThere)
+	})
 }

@@ -1,7 +1,6 @@
 package order
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -17,9 +16,10 @@ import (
 
 // Tracking says who carries a shipment, and under which number.
 type Tracking struct {
-	Carrier string     `v:"carrier"`
-	Number  string     `v:"number"`
-	Time    state.Time `v:"time"` // event time of the latest report that has changed it
+	Carrier   string     `v:"carrier"`
+	CarrierAt state.Time `v:"carrier_at"` // event time of the latest report with a carrier
+	Number    string     `v:"number"`
+	NumberAt  state.Time `v:"number_at"` // event time of the latest report with a number
 
 	IsErased bool `v:"erased"` // the buyer was erased, so no repeated report may bring the number back
 }
@@ -35,7 +35,7 @@ func (lg *shipmentLog) recogniseParcel(p *intake.Parked) {
 	if lg.findParcel(p, operators.RowKey(number)) == nil {
 		return
 	}
-	lg.documents.Delete(lg.c, intake.DocumentRow(p.Kind, p.Document)) // a void would take it for a second parcel
+	lg.documentLog.ForgetShipment(lg.c, p.Document) // a void would take it for a second parcel
 	p.Kind, p.Document = intake.KindTracked, number
 }
 
@@ -44,7 +44,7 @@ func (lg *shipmentLog) applyTracking(p *intake.Parked) error {
 	lg.storeImplied(p)
 	hasChanged := lg.trackParcel(p)
 	if !hasChanged && p.Since == 0 { // a parked event must succeed, or its rows would stay
-		return operators.ErrDuplicate
+		return operators.ErrDuplicateNoted // its time stays, so that an older report does not win later
 	}
 	return nil
 }
@@ -150,24 +150,20 @@ func (lg *shipmentLog) sumReported(p *intake.Parked) map[string]int64 {
 	return units
 }
 
-// updateTracking lets the latest report win. An earlier one only fills what is empty.
+// updateTracking gives each field the value of the latest report that has one. It reports whether a value has changed.
 func (lg *shipmentLog) updateTracking(key string, p *intake.Parked) (hasChanged bool) {
 	before, _ := lg.tracking.Get(lg.c, key)
 	t := before
-	if p.Time >= t.Time {
-		t.Carrier, t.Number = cmp.Or(p.Carrier, t.Carrier), cmp.Or(p.TrackingNumber, t.Number)
-	} else {
-		t.Carrier, t.Number = cmp.Or(t.Carrier, p.Carrier), cmp.Or(t.Number, p.TrackingNumber)
+	if p.Carrier != "" && p.Time >= t.CarrierAt {
+		t.Carrier, t.CarrierAt = p.Carrier, p.Time
 	}
-	if t.IsErased {
-		t.Number = ""
+	if p.TrackingNumber != "" && p.Time >= t.NumberAt && !t.IsErased {
+		t.Number, t.NumberAt = p.TrackingNumber, p.Time
 	}
-	if t == before {
-		return false
+	if t != before {
+		lg.tracking.Set(lg.c, key, t)
 	}
-	t.Time = max(t.Time, p.Time)
-	lg.tracking.Set(lg.c, key, t)
-	return true
+	return t.Carrier != before.Carrier || t.Number != before.Number
 }
 
 // eraseTrackingNumbers removes the numbers by which a carrier could name the buyer.

@@ -783,15 +783,16 @@ func (x *SentLine) Visit(v state.Visitor) {
 
 func (x *Tracking) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).String(x.Carrier).String(x.Number).Int(int64(x.Time)).Bool(x.IsErased))
+		e.End(e.Fields(5).String(x.Carrier).Int(int64(x.CarrierAt)).String(x.Number).Int(int64(x.NumberAt)).Bool(x.IsErased))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(4).String(&x.Carrier).String(&x.Number).Int((*int64)(&x.Time)).Bool(&x.IsErased)
+		d.Fields(5).String(&x.Carrier).Int((*int64)(&x.CarrierAt)).String(&x.Number).Int((*int64)(&x.NumberAt)).Bool(&x.IsErased)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(20 + len(x.Carrier) + len(x.Number))
+		b.Add(29 + len(x.Carrier) + len(x.Number))
 	} else {
 		v.String("carrier", &x.Carrier)
+		v.Time("carrier_at", &x.CarrierAt)
 		v.String("number", &x.Number)
-		v.Time("time", &x.Time)
+		v.Time("number_at", &x.NumberAt)
 		v.Bool("erased", &x.IsErased)
 	}
 }

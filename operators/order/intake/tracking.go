@@ -26,6 +26,26 @@ func (dl *DocumentLog) AdmitTracking(c operators.Context, p *Parked) error {
 	return nil
 }
 
+// ForgetShipment removes the document of a report that has turned out to be no shipment. If that report was the first
+// of its number to arrive, the earliest of the others takes its row, since the search for a repeat begins there.
+func (dl *DocumentLog) ForgetShipment(c operators.Context, document string) {
+	row := DocumentRow(KindShipped, document)
+	dl.Rows.Delete(c, row)
+	if TrimDocument(document) != document {
+		return
+	}
+	earliestRow, earliest := "", Document{}
+	dl.Rows.Each(c, row+"#", func(key string, d *Document) {
+		if TrimDocument(key) == row && (earliestRow == "" || d.Time < earliest.Time) {
+			earliestRow, earliest = key, *d
+		}
+	})
+	if earliestRow != "" {
+		dl.Rows.Delete(c, earliestRow)
+		dl.Rows.Set(c, row, earliest)
+	}
+}
+
 // ListParkedShipments returns the document rows of the shipments that are not booked: they wait, or were refused.
 func (pk *Parking) ListParkedShipments(r operators.Reader) (rows []string) {
 	pk.scanEvents(r, func(_ string, p *Parked) bool {
