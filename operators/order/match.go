@@ -50,6 +50,8 @@ func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []e
 		given, err = m.spreadDocument(orderrow.ExpandBundles(m.level, &m.rows, given, p.Kind), p)
 	} else if isEdited && m.level < feature.LineIdentity {
 		m.resolveLines(given)
+	} else if isEdited && (p.Kind == intake.KindShipped || p.Kind == intake.KindReturned) {
+		given, err = m.spreadDocument(given, p) // which recognises a second report with other line numbers
 	}
 	if err != nil {
 		return nil, nil, err
