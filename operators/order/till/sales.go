@@ -134,18 +134,16 @@ func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
 		e = trade.ReadReceiptRefund(c.Level(), e)
 	}
 	resolved, err := event.ResolveLines(c, o.Products, e.Lines, e.Currency)
-	if err != nil {
-		return err
-	}
 	booked, sells, unit := e, true, state.Decimal(0)
-	if irregular || resolved != nil {
+	if irregular || resolved != nil || err != nil { // a void's discount may have been rejected as goods
 		void := trade.ReadVoid(c, o.Products, e)
 		isVoid := void != e
 		if isVoid {
 			e = void
-			if resolved, err = event.ResolveLines(c, o.Products, e.Lines, e.Currency); err != nil {
-				return err
-			}
+			resolved, err = event.ResolveLines(c, o.Products, e.Lines, e.Currency)
+		}
+		if err != nil {
+			return err
 		}
 		unit = findUnit(c.Level(), e)
 		booked, sells = o.bookMixedLines(c, e, trade.ListResolved(resolved, e.Lines), unit, isVoid)

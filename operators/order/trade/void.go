@@ -57,7 +57,7 @@ func paysOut(lines []event.Line) bool {
 }
 
 // findSoldSKUs returns the SKUs that a receipt with a negative total sells. A void has none. Its lines with a positive
-// price are discounts: they follow the voided goods, and have the SKU of those goods or of no product.
+// price are discounts: they follow the voided goods, and have the SKU of those goods or of a voucher.
 func findSoldSKUs(
 	c operators.Context, products operators.Broadcast[event.Product], lines []event.Line,
 ) map[string]bool {
@@ -67,12 +67,15 @@ func findSoldSKUs(
 		case l.UnitPrice < 0:
 			negative[l.SKU] = true
 		case l.UnitPrice == 0 || negative[l.SKU]:
-		case len(negative) == 0 || products.Get(c, l.SKU) != nil:
+		case len(negative) == 0 || !mayBeVoucher(products.Get(c, l.SKU)):
 			sold[l.SKU] = true
 		}
 	}
 	return sold
 }
+
+// mayBeVoucher takes nil for an SKU that master data lacks. A non-stock product with a price is a fee or a service.
+func mayBeVoucher(p *event.Product) bool { return p == nil || p.WithoutStock && p.Price == 0 }
 
 // canBeVoided excludes the lines with a negative price that can't be goods.
 func canBeVoided(c operators.Context, products operators.Broadcast[event.Product], l event.Line) bool {
