@@ -141,5 +141,5 @@ func (o *Allocation) expireOrphan(c operators.Context, event string) error {
 		return nil
 	}
 	o.parking.DeleteParked(c, event, rows)
-	return o.returnBooker.returnWithoutOrder(c, p, p.Location, trade.ReadLoneRefund(c.Level(), p.Lines), 0)
+	return o.returnBooker.returnWithoutOrder(c, p, p.Location, trade.ReadLoneRefund(c.Level(), p.Lines), 0, false)
 }

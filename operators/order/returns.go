@@ -50,7 +50,7 @@ func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived)
 	case e.Order != "":
 		return o.applyOrPark(c, newReturn(c, e))
 	}
-	return o.returnBooker.returnWithoutOrder(c, newReturn(c, e), e.Location, trade.ReadLoneRefund(c.Level(), e.Lines), 0)
+	return o.returnBooker.returnWithoutOrder(c, newReturn(c, e), e.Location, trade.ReadLoneRefund(c.Level(), e.Lines), 0, false)
 }
 
 func newReturn(c operators.Context, e *event.ReturnReceived) *intake.Parked {
@@ -124,15 +124,18 @@ func (rb *returnBooker) bookAnswer(c operators.Context, e *till.ReturnMatched) e
 	switch {
 	case len(e.Goods) > 0:
 		p.Currency = e.Currency
-		return rb.bookReturn(c, p, origin, cmp.Or(e.Channel, p.Channel), e.Goods, e.Sold)
+		return rb.bookReturn(c, p, origin, cmp.Or(e.Channel, p.Channel), e.Goods, e.Sold, false)
 	case e.Sold != 0: // only the time of the receipt is left, so it is not on its way
-		return rb.returnWithoutOrder(c, p, origin, trade.ReadLoneRefund(c.Level(), p.Lines), e.Sold)
+		return rb.returnWithoutOrder(c, p, origin, trade.ReadLoneRefund(c.Level(), p.Lines), e.Sold, false)
 	}
-	return rb.returnWithoutOrder(c, p, origin, trade.ReadEarlyRefund(c, rb.Products, p.Lines), e.FindDayEnd())
+	lines, mayBeVouchers := trade.ReadEarlyRefund(c, rb.Products, p.Lines), trade.MayBeDiscounts(c, rb.Products, p.Lines)
+	return rb.returnWithoutOrder(c, p, origin, lines, e.FindDayEnd(), mayBeVouchers)
 }
 
 // returnWithoutOrder books a return whose key is its own document or an unknown order. In lines, only discounts are negative.
-func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *intake.Parked, origin string, lines []event.Line, sold state.Time) error {
+func (rb *returnBooker) returnWithoutOrder(
+	c operators.Context, p *intake.Parked, origin string, lines []event.Line, sold state.Time, ifStocked bool,
+) error {
 	if p.Currency != "" {
 		if err := event.CheckCurrency(p.Currency); err != nil {
 			return err
@@ -142,18 +145,22 @@ func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *intake.Parked
 	if err != nil {
 		return err
 	}
-	return rb.bookReturn(c, p, origin, p.Channel, goods, sold)
+	return rb.bookReturn(c, p, origin, p.Channel, goods, sold, ifStocked)
 }
 
 // bookReturn moves the goods of a return that no order knows of, unless it is a repeat. If it names no sale,
-// sold is 0 and its origin is its own location.
-func (rb *returnBooker) bookReturn(c operators.Context, p *intake.Parked, origin, channel string, goods []trade.GoodsLine, sold state.Time) error {
+// sold is 0 and its origin is its own location. For ifStocked, see [event.GoodsMoved.IfStocked].
+func (rb *returnBooker) bookReturn(
+	c operators.Context, p *intake.Parked, origin, channel string,
+	goods []trade.GoodsLine, sold state.Time, ifStocked bool,
+) error {
 	row, used := rb.documentLog.FindReturn(c, p)
 	if used {
 		return operators.ErrDuplicate
 	}
 	rb.documentLog.RecordDocument(c, row, p)
 	m := event.GoodsMoved{Kind: "return", Document: p.Document, Location: p.Location, Pool: p.Pool, Time: p.Time}
+	m.IfStocked = ifStocked
 	if c.Key() != p.Document {
 		m.Document = c.Key() + "/" + p.Document
 	}

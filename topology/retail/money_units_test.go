@@ -166,8 +166,31 @@ func TestNegativePricesOnAReceipt(t *testing.T) {
 
 func TestCreditNoteAgainstAnOldUnknownReceipt(t *testing.T) {
 	s := openMoneyShop(t, feature.Newest, 3, false)
+	s.tellDirective("count sku=hat location=S1 quantity=10")
 	s.passDays(9)
 	s.tellStep("return hat@-100")
 	s.wantSums("a credit note", moneySums{"returned": 100 * state.One})
-	s.wantOnHand("hat", "S1", 1)
+	s.wantOnHand("hat", "S1", 11)
+	s.tellStep("return promo@-10")
+	s.wantSums("a credit note for a voucher", moneySums{"returned": 110 * state.One})
+	s.wantOnHand("promo", "S1", 0)
+}
+
+func TestVoidReversesDiscountsWhoseSKUIsInMasterData(t *testing.T) {
+	for _, steps := range []string{
+		"buy coat@100 voucher@-10; till coat@-100 voucher@10",
+		"buy tea*2000@50 tea@-10; till tea*2000@-50 tea@10",
+	} {
+		s := openMoneyShop(t, feature.Newest, 1, false)
+		s.tellDirective("product sku=voucher without_stock")
+		for step := range strings.SplitSeq(steps, "; ") {
+			// The goods are weighed, whatever their sign. Their discount is not.
+			directive := strings.ReplaceAll(s.expandStep(step), " decimals=3", "")
+			s.tellDirective("%s", strings.ReplaceAll(directive, "quantity=2000", "quantity=2000 decimals=3"))
+			s.tellDirective("clock +1s")
+		}
+		s.wantSums(steps, expectSums(90*state.One, 90*state.One))
+		s.wantOnHand("coat", "S1", 100_000)
+		s.wantOnHand("tea", "S1", 100_000)
+	}
 }
