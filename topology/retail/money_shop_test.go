@@ -101,6 +101,7 @@ func (s *moneyShop) expandVerb(verb string) string {
 		"buy":    buy + origin,
 		"place":  buy + origin,
 		"edit":   buy + origin + " edit reopen",
+		"amend":  buy + origin + " edit",
 		"till":   fmt.Sprint("sell receipt=T", s.documents, origin),
 		"ship":   "ship order=P location=S1" + document,
 		"void":   fmt.Sprint("shipment.voided order=P document=D", s.documents-1),

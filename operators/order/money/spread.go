@@ -53,6 +53,7 @@ func Load(level uint8, rows *orderrow.Rows) *Spread {
 	}
 	s.ordered.SpreadDiscounts()
 	s.spreadRest(s.deductLapsed())
+	s.keepReturnedShares()
 	return s
 }
 

@@ -43,6 +43,9 @@ type Line struct {
 
 	// The line's number in the newest version, if it differs.
 	SentAs int64 `v:"sent_as" since:"feature.LineIdentity" rare:"true"`
+
+	// The discount share that the returned units had when they were refunded. Only an order with a [Proration] keeps it.
+	ReturnedShare state.Decimal `v:"returned_share" since:"feature.MinorUnits" rare:"true"`
 }
 
 // TakeFailed takes up to units from the failed ones, and returns how many.

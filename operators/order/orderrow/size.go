@@ -28,7 +28,8 @@ func (s *Small) maxBytes() int {
 	for i := range s.Lines {
 		l := &s.Lines[i]
 		n += len(l.SKU)
-		if l.WithoutStock || l.Excess != 0 || l.Substituted != 0 || l.Replaces != "" || l.SupplyDue != 0 || l.MostFailed|l.SentAs != 0 {
+		if l.WithoutStock || l.Excess != 0 || l.Substituted != 0 || l.Replaces != "" || l.SupplyDue != 0 ||
+			l.MostFailed|l.SentAs|int64(l.ReturnedShare) != 0 {
 			n += partBytes(l.Replaces, "")
 		}
 		if l.Bundle != nil {

@@ -311,17 +311,20 @@ func (x *Line) Visit(v state.Visitor) {
 		if e.Level() >= feature.Decimals {
 			e.End(e.Fields(1).Int(x.Decimals))
 		}
-		if e.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0) {
+		if e.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
 			e.End(e.Fields(6).Bool(x.WithoutStock).Int(x.Unshipped).Optional(e, x.Bundle != nil, x.Bundle).Int(x.Excess).Int(x.Substituted).String(x.Replaces))
 		}
-		if e.Level() >= feature.Deadlines && (x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0) {
+		if e.Level() >= feature.Deadlines && (x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
 			e.End(e.Fields(1).Int(int64(x.SupplyDue)))
 		}
-		if e.Level() >= feature.TradeJournal && (x.MostFailed != 0 || x.SentAs != 0) {
+		if e.Level() >= feature.TradeJournal && (x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
 			e.End(e.Fields(1).Int(x.MostFailed))
 		}
-		if e.Level() >= feature.LineIdentity && (x.SentAs != 0) {
+		if e.Level() >= feature.LineIdentity && (x.SentAs != 0 || x.ReturnedShare != 0) {
 			e.End(e.Fields(1).Int(x.SentAs))
+		}
+		if e.Level() >= feature.MinorUnits && (x.ReturnedShare != 0) {
+			e.End(e.Fields(1).Int(int64(x.ReturnedShare)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(12).Int(&x.Line).String(&x.SKU).Int(&x.Quantity).Int((*int64)(&x.UnitPrice)).Int(&x.Waiting).Int(&x.Backordered).Int(&x.Failed).Int(&x.Cancelled).
@@ -345,22 +348,28 @@ func (x *Line) Visit(v state.Visitor) {
 		if d.Level() >= feature.LineIdentity && d.VisitsRare(false) {
 			d.Fields(1).Int(&x.SentAs)
 		}
+		if d.Level() >= feature.MinorUnits && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.ReturnedShare))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(114+len(x.SKU)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }).
 			AddStructs(len(x.Former), func(i int) state.Visitable { return &x.Former[i] })
 		if b.Level() >= feature.Decimals {
 			b.Add(9)
 		}
-		if b.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0) {
+		if b.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
 			b.Add(38+len(x.Replaces)).AddStruct(x.Bundle != nil, x.Bundle)
 		}
-		if b.Level() >= feature.Deadlines && (x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0) {
+		if b.Level() >= feature.Deadlines && (x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.TradeJournal && (x.MostFailed != 0 || x.SentAs != 0) {
+		if b.Level() >= feature.TradeJournal && (x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.LineIdentity && (x.SentAs != 0) {
+		if b.Level() >= feature.LineIdentity && (x.SentAs != 0 || x.ReturnedShare != 0) {
+			b.Add(9)
+		}
+		if b.Level() >= feature.MinorUnits && (x.ReturnedShare != 0) {
 			b.Add(9)
 		}
 	} else {
@@ -381,7 +390,7 @@ func (x *Line) Visit(v state.Visitor) {
 		if v.Level() >= feature.Decimals {
 			v.Int("decimals", &x.Decimals)
 		}
-		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0) {
+		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
 			v.Bool("without_stock", &x.WithoutStock)
 			v.Int("unshipped", &x.Unshipped)
 			state.VisitOptional(v, "bundle", &x.Bundle)
@@ -389,14 +398,17 @@ func (x *Line) Visit(v state.Visitor) {
 			v.Int("substituted", &x.Substituted)
 			v.String("replaces", &x.Replaces)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
 			v.Time("supply_due", &x.SupplyDue)
 		}
-		if v.Level() >= feature.TradeJournal && state.VisitsRare(v, x.MostFailed != 0 || x.SentAs != 0) {
+		if v.Level() >= feature.TradeJournal && state.VisitsRare(v, x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
 			v.Int("most_failed", &x.MostFailed)
 		}
-		if v.Level() >= feature.LineIdentity && state.VisitsRare(v, x.SentAs != 0) {
+		if v.Level() >= feature.LineIdentity && state.VisitsRare(v, x.SentAs != 0 || x.ReturnedShare != 0) {
 			v.Int("sent_as", &x.SentAs)
+		}
+		if v.Level() >= feature.MinorUnits && state.VisitsRare(v, x.ReturnedShare != 0) {
+			v.Decimal("returned_share", &x.ReturnedShare)
 		}
 	}
 }

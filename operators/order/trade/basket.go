@@ -25,6 +25,11 @@ type Item struct {
 	// Unit is the minor unit in which discounts are prorated. It is the same for all items of a basket. It is 0 for a
 	// purchase that was booked in millionths, below feature.MinorUnits.
 	Unit state.Decimal
+
+	// The first Fixed units cost FixedPaid, and the other units share the rest of Paid. An order sets both if its
+	// discounts have moved after a refund.
+	Fixed     int64
+	FixedPaid state.Decimal
 }
 
 // IsDiscount reports whether a line gives a discount, rather than taking one back.
@@ -118,6 +123,9 @@ func (l *Item) DiscountOf(before, units int64) state.Decimal {
 
 // findPaid returns what was paid for those units.
 func (l *Item) findPaid(before, units int64) state.Decimal {
+	if l.Fixed > 0 {
+		return l.sumWithFixed(before+max(0, units)) - l.sumWithFixed(before)
+	}
 	if l.Unit == 0 || l.Paid == event.LineAmount(&l.Line) {
 		return l.shareAmount(l.Paid, before, units)
 	}
@@ -129,6 +137,13 @@ func (l *Item) findPaid(before, units int64) state.Decimal {
 		return paid
 	}
 	return sumFirst(before+max(0, units)) - sumFirst(before)
+}
+
+// sumWithFixed returns what was paid for the first units of a line that has fixed units.
+func (l *Item) sumWithFixed(units int64) state.Decimal {
+	fixed, others := Item{Line: l.Line, Unit: l.Unit, Paid: l.FixedPaid}, Item{Line: l.Line, Unit: l.Unit}
+	fixed.Quantity, others.Quantity, others.Paid = l.Fixed, l.Quantity-l.Fixed, l.Paid-l.FixedPaid
+	return fixed.findPaid(0, units) + others.findPaid(0, units-l.Fixed)
 }
 
 // findSentLine returns the number of the line that the sender knows.
