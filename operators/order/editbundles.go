@@ -35,7 +35,8 @@ func (list *editList) addBundle(sent *sentItem, partner, model *item) {
 		lines = partner.listParts()
 		wanted = list.listKeptParts(sent, partner)
 	} else if model != nil && !hasSameGoods(model.listParts(), sent.resolved) {
-		wanted = list.applyRecipe(sent.line, model.listParts(), true)
+		recipe := orderrow.RepriceRecipe(list.rows, model.listParts(), sent.price, true)
+		wanted = list.applyRecipe(sent.line, recipe, true)
 	}
 	p := newPairing(len(lines), len(wanted))
 	stored := func(i int) (itemID, bool) {
@@ -73,7 +74,7 @@ func (list *editList) listKeptParts(sent *sentItem, bundle *item) []event.Resolv
 	if hasSameGoods(recipe, sent.resolved) && (!hasCancelled || len(recipe) == len(sent.resolved)) {
 		return sent.resolved
 	}
-	return list.applyRecipe(sent.line, recipe, true)
+	return list.applyRecipe(sent.line, orderrow.RepriceRecipe(list.rows, recipe, sent.price, !hasCancelled), true)
 }
 
 // hasSameGoods reports whether today's product has the parts of a recipe.

@@ -260,6 +260,9 @@ func (im *importer) matchPastLines(p *intake.Parked) ([]event.Line, error) {
 		room = intake.KindCancelled
 	}
 	given, _ := im.matcher.readSigns(p)
+	if p.Kind == intake.KindReturned {
+		given, _ = im.matcher.checkReturnedNumbers(given)
+	}
 	return im.matcher.spreadLines(orderrow.ExpandBundles(im.level, &im.rows, given, room), room)
 }
 

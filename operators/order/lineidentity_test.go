@@ -61,7 +61,8 @@ func (s tillRig) playStep(number, verb, document string, lines []event.Line) (co
 			IfOpen: true}},
 		"ship": {"order.shipped", &event.OrderShipped{Order: number, Document: document, Location: "depot",
 			Lines: lines}},
-		"void": {"shipment.voided", &event.ShipmentVoided{Order: number, Document: "1", Location: "depot"}},
+		"recipe": {"product", &event.Product{SKU: "trio", Parts: []event.BundlePart{{SKU: "pot", Quantity: 3}}}},
+		"void":   {"shipment.voided", &event.ShipmentVoided{Order: number, Document: "1", Location: "depot"}},
 		"return": {"return.received", &event.ReturnReceived{Order: number, Document: document, Location: "depot",
 			Lines: lines}},
 	}[verb]
@@ -159,6 +160,23 @@ func TestEditKeepsEachLine(t *testing.T) {
 			"trio/cup@3.33 open=2, trio/cup@3.34 open=1"},
 		{"reopened", "place 1 set 1@32, 2 pot 1@30; cancel; reopen 1 pot 2@30, 2 set 1@32",
 			"pot@30 open=2, set/cup@8 open=1, set/pot@24 open=1"},
+
+		{"returned line has a component's number",
+			"place 1 set 1@32; edit 1 set 1@32, 2 pot 1@30, 3 pot 1@50; ship; return 2 pot 1@0",
+			"pot@30 shipped=1 returned=1, pot@50 shipped=1, set/cup@8 shipped=1, set/pot@24 shipped=1"},
+		{"returned line has a discount's old number", "place 1 cup 1@-5, 2 cup 1@10, 3 cup 1@20; " +
+			"edit 1 cup 2@20, 2 cup 1@10, 3 cup 1@-5; ship; return 1 cup 1@0",
+			"cup@-5 shipped=1, cup@10 shipped=1, cup@20 shipped=2 returned=1"},
+		{"returned goods have a discount's new number",
+			"place 1 cup 1@10, 2 cup 1@-5; edit 1 cup 1@-5, 2 cup 2@10; ship; return 1 cup 1@0",
+			"cup@-5 shipped=1, cup@10 shipped=2 returned=1"},
+		{"second bundle beside a discount with its SKU",
+			"place 1 set 1@32, 2 set 1@40; edit 1 set 1@32, 2 set 1@40, 3 set 1@-5; ship 2 set 1@0",
+			"set/cup@10 shipped=1, set/cup@8 open=1, set/pot@24 open=1, set/pot@30 shipped=1, set@-5 shipped=1"},
+		{"repriced bundle with an earlier recipe", "place 1 trio 1@30; recipe; edit 1 trio 1@10",
+			"trio/cup@3.33 open=2, trio/cup@3.34 open=1"},
+		{"added bundle with an earlier recipe", "place 1 trio 1@30; recipe; edit 1 trio 1@30, 2 trio 1@10",
+			"trio/cup@10 open=3, trio/cup@3.33 open=2, trio/cup@3.34 open=1"},
 
 		{"overtaken cancellation of the removed line",
 			"place 1 cup 1@10, 2 cup 1@20; edit 1 cup 1@20; late-cancel 1 cup 1@0",

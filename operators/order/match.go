@@ -46,6 +46,11 @@ func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []e
 	if isEdited && m.level >= feature.LineIdentity {
 		given = m.identifyLines(given, p)
 	}
+	if p.Kind == intake.KindReturned {
+		var hasDropped bool
+		given, hasDropped = m.checkReturnedNumbers(given)
+		bySKU = bySKU || hasDropped
+	}
 	if bySKU {
 		given, err = m.spreadDocument(orderrow.ExpandBundles(m.level, &m.rows, given, p.Kind), p)
 	} else if isEdited && m.level < feature.LineIdentity {
@@ -100,12 +105,17 @@ func (m *matcher) readSigns(p *intake.Parked) (given []event.Line, bySKU bool) {
 		given, _ = trade.SplitDeductions(p.Lines, orderrow.ListSold(&m.rows))
 		bySKU = true
 	}
-	if p.Kind == intake.KindReturned && m.level >= feature.SpreadDiscounts {
-		hasDropped := money.DropChanceNumbers(m.level, &m.rows, given)
-		bySKU = bySKU || hasDropped
-		given = money.NumberBundles(&m.rows, given)
-	}
 	return given, bySKU
+}
+
+// checkReturnedNumbers corrects the numbers that a return may have by chance, and reports whether it has cleared any.
+// The lines must have the numbers under which the order stores them.
+func (m *matcher) checkReturnedNumbers(given []event.Line) (_ []event.Line, hasDropped bool) {
+	if m.level < feature.SpreadDiscounts {
+		return given, false
+	}
+	hasDropped = money.DropChanceNumbers(m.level, &m.rows, given)
+	return money.NumberBundles(&m.rows, given), hasDropped
 }
 
 // spreadDocument is [matcher.spreadLines] for an event's own lines. Shop and warehouse may both report one parcel,

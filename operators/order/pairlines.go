@@ -35,6 +35,7 @@ type sentItem struct {
 // editList collects the edits of one version: first one for each line of the order, and then the new lines.
 type editList struct {
 	level     uint8
+	rows      *orderrow.Rows
 	minorUnit state.Decimal // of the order's currency
 	edits     []lineEdit
 	positions map[int64]int // of the order's lines, by number
@@ -50,7 +51,7 @@ func (ed *editor) pairVersion(lines []orderrow.Line, version []event.Line) ([]li
 	}
 	money.ChooseProration(ed.level, &ed.rows, resolved)
 	resolved = trade.ListResolved(resolved, version)
-	list := editList{level: ed.level, minorUnit: event.MinorUnit(ed.head.Currency),
+	list := editList{level: ed.level, rows: &ed.rows, minorUnit: event.MinorUnit(ed.head.Currency),
 		positions: make(map[int64]int, len(lines))}
 	for i, l := range lines {
 		list.edits, list.positions[l.Line] = append(list.edits, lineEdit{line: l, sentAs: l.FindSenderNumber()}), i

@@ -25,24 +25,30 @@ func (m *matcher) identifyLines(given []event.Line, p *intake.Parked) []event.Li
 	version := m.rows.ReadVersion()
 	isOvertaken := p.Kind == intake.KindCancelled && p.Time <= version.Time
 	candidates, removals := m.listCandidates(given, p, isOvertaken)
-	isKnown := map[lineKind]bool{}
+	isKnown, isBundle := map[lineKind]bool{}, map[string]bool{}
 	for i := range candidates {
 		isKnown[candidates[i].kind] = true
+		if b := candidates[i].lines[0].Bundle; b != nil && p.Kind != intake.KindCancelled {
+			isBundle[b.SKU] = true
+		}
 	}
+	// Such a line has no candidate. It keeps its number, even if a discount has the bundle's SKU.
+	namesBundle := func(g *event.Line) bool { return isBundle[g.SKU] && g.UnitPrice >= 0 }
 	// Only the sign of a price tells a discount from the goods whose SKU it has. A number needs no such help.
 	sent := func(i int) (itemID, bool) {
 		g := &given[i]
 		isDiscount := g.UnitPrice < 0 || g.UnitPrice == 0 && !isKnown[lineKind{sku: g.SKU}]
-		return itemID{kind: lineKind{sku: g.SKU, isDiscount: isDiscount}, number: g.Line, price: g.UnitPrice}, true
+		kind := lineKind{sku: g.SKU, isDiscount: isDiscount}
+		return itemID{kind: kind, number: g.Line, price: g.UnitPrice}, !namesBundle(g)
 	}
 	priced := func(i int) (itemID, bool) {
-		id, _ := sent(i)
-		return id, id.price != 0
+		id, takesPart := sent(i)
+		return id, takesPart && id.price != 0
 	}
 	unpricedDiscount := func(i int) (itemID, bool) {
-		id, _ := sent(i)
+		id, takesPart := sent(i)
 		id.kind.isDiscount = true
-		return id, id.price == 0
+		return id, takesPart && id.price == 0
 	}
 	byShop := func(i int) (itemID, bool) { return candidates[i].itemID, candidates[i].number != 0 }
 	byDecision := func(i int) (itemID, bool) {
@@ -76,7 +82,7 @@ func (m *matcher) identifyLines(given []event.Line, p *intake.Parked) []event.Li
 		if at != unpaired {
 			g.Line = candidates[at].findStoredNumber(g.SKU)
 			g.Quantity -= removals.takeItem(&candidates[at].item, g)
-		} else if isKnown[lineKind{sku: g.SKU}] || isKnown[lineKind{sku: g.SKU, isDiscount: true}] {
+		} else if !namesBundle(g) && (isKnown[lineKind{sku: g.SKU}] || isKnown[lineKind{sku: g.SKU, isDiscount: true}]) {
 			g.Line = 0
 		}
 	}
