@@ -130,6 +130,8 @@ func containsPlace(sums []placeSum, at Place) bool {
 // feature.LazyClaimIndex on, the index is empty until then. It is built in steps, which bounds the work of a call.
 //
 // Invariant: an index that is neither empty nor being built is complete.
+//
+// No limit: further steps follow.
 const maxIndexStep = 512 // claims
 
 // IndexProgress is the row of a book whose index is being built.

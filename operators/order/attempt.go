@@ -146,9 +146,6 @@ func (a *attempt) fillSearch() {
 	if m.Move != nil {
 		pin(m.Move.To)
 	}
-	for i := 0; m.Earlier != nil && i < len(m.Earlier.Open); i++ {
-		pin(m.Earlier.Open[i].Location)
-	}
 	for i := range a.skus {
 		s := &a.skus[i]
 		s.Survey = s.resource.Survey

@@ -57,6 +57,7 @@ func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []e
 		m.resolveLines(given)
 	} else if isEdited && (p.Kind == intake.KindShipped || p.Kind == intake.KindReturned) {
 		given, err = m.spreadDocument(given, p) // which recognises a second report with other line numbers
+		bySKU = true
 	}
 	if err != nil {
 		return nil, nil, err

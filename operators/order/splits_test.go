@@ -218,3 +218,20 @@ func BenchmarkBasket(b *testing.B) {
 		}
 	}
 }
+
+// The parcel's store is far away, so no bound of a large chain would name it.
+func TestLaterUnitsJoinAParcelInALargeChain(t *testing.T) {
+	rig := bigShop(t, 0, 0)
+	describeRow(func(eventType string, e state.Visitable) { tell(t, rig, eventType, e) }, 200, 0, 9, "lamp")
+	far := shopName(199)
+	tell(t, rig, "stock.counted", &event.StockCounted{SKU: "sofa", Location: far, Pool: "store", Quantity: 1})
+	lines := []event.Line{{SKU: "sofa", Quantity: 1}, {SKU: "lamp", Quantity: 1}}
+	for version, lamps := range []int64{0, 1, 7} {
+		lines[1].Quantity = lamps
+		o := newOrder("O1", slices.Clone(lines[:1+min(lamps, 1)])...)
+		o.Destination, o.Edit = &event.Destination{Lat: 40 * state.One, Lon: 100 * state.One}, version > 0
+		if d := decideIn(t, rig, o); version > 0 && (!slices.Equal(d.Joins, []string{far}) || d.Cost.Terms.Shipping != 0) {
+			t.Errorf("%d lamps join %v for %s; want the parcel of %s, without shipping", lamps, d.Joins, d.Cost.Total, far)
+		}
+	}
+}

@@ -339,7 +339,8 @@ func TestLiveFeedShowsOnlyOwnLines(t *testing.T) {
 	decided := []event.DecidedLine{{SKU: "lamp", Parts: there}, {SKU: "mug", Parts: both}}
 	released := []event.ReleasedLine{{SKU: "lamp", Parts: there}, {SKU: "mug", Parts: both}}
 	for kind, record := range map[string]state.Visitable{
-		"allocation.decided":   &event.AllocationDecided{Lines: decided, Deliveries: []event.Delivery{{Location: "there"}}},
+		"allocation.decided": &event.AllocationDecided{Lines: decided, Deliveries: []event.Delivery{{Location: "there"}},
+			Joins: []string{"there"}},
 		"reservation.decided":  &event.ReservationDecided{Lines: decided},
 		"allocation.released":  &event.AllocationReleased{Lines: released},
 		"reservation.released": &event.ReservationReleased{Lines: released},

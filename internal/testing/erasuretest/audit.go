@@ -48,12 +48,13 @@ var remnants = []remnant{
 	{text: "waiting list for reminders", kind: customerID, content: []string{"inventory/watchers"}},
 	{text: "sourced for the first time", kind: pseudonym, content: []string{"allocation/buyers"}, lifetime: state.Minute},
 	{text: "employee's own", kind: pseudonym, content: []string{"reference/indexed", "reference/broadcast:staff", "reference/broadcast:owners"}},
-	{text: "person's orders"}, // this and the next six name nobody
+	{text: "person's orders"}, // this and the next seven name nobody
 	{text: "[Tracking numbers]"},
 	{text: "[brands]"},
 	{text: "[imported]"},
 	{text: "[stock history]"},
 	{text: "[Attribution]"},
+	{text: "orders in report data"},
 	{text: "person's searches"},
 }
 

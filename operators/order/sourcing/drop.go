@@ -8,7 +8,7 @@ import (
 // A search may have to ask thousands of places: if a rule about lines forbids most of them, say. Its market must stay small, since
 // each step prices it again and the order stores it. So a place leaves once it is known that no later choice needs it. These stay:
 //
-//   - The places of the plan, and those that the order has pinned.
+//   - The places of the plan, those that the order has pinned, and those of its open parcels.
 //   - For each SKU, enough places to fill it with the ranks that the order settles for. If there are not enough, all that have any,
 //     even if they are full or only others' undecided holds stand for it. Otherwise a later choice could fill less.
 //   - For each part of a few units, its best places. Otherwise a later split could miss its best partner.
@@ -49,7 +49,8 @@ func (w *widener) listKept() []string {
 	w.thinOut()
 	return slices.DeleteFunc(slices.Clone(f.Named), func(location string) bool {
 		place, isListed := m.FindPlace(location)
-		return !(isListed && w.keeps[place]) && !slices.Contains(m.Pinned, location)
+		return !(isListed && w.keeps[place]) && !slices.Contains(m.Pinned, location) &&
+			m.Earlier.FindOpen(location) == nil
 	})
 }
 

@@ -59,3 +59,11 @@ func (m *Market) applyEarlier() {
 		}
 	}
 }
+
+// nameOpenParcels names the places of the open parcels, which may cost less than their bounds. They come after the
+// suppliers, so that they never take the room of a place that fills a unit.
+func (w *widener) nameOpenParcels() {
+	for _, open := range w.m.Earlier.Open {
+		w.nameLocation(open.Location)
+	}
+}

@@ -40,7 +40,7 @@ type Request struct {
 
 	// Of a search among the places of a large chain; see widen.go.
 	Frontier *Frontier // nil if every SKU has listed all its places
-	Pinned   []string  // the locations that are named whatever their bounds: Store, Preferred, and where it holds units or has open parcels
+	Pinned   []string  // the locations that are named whatever their bounds: Store, Preferred, and where it holds units
 	Occupied int       // the most bytes that the parts of earlier attempts take in the row of one of its lines
 }
 

@@ -87,6 +87,12 @@ func (m *Market) Widen(choice *Choice) Step {
 		return w.takeStep()
 	}
 	m.Frontier.Rest.IsCut = w.isCut || m.Frontier.IsCrowded // later, a lack of room costs no unit
+	if m.Earlier != nil && !isSettled {
+		w.nameOpenParcels()
+	}
+	if w.hasQuestion() {
+		return w.takeStep()
+	}
 	if step, isRelaxed := w.relaxTerms(); isRelaxed {
 		return step
 	}

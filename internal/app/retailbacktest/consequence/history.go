@@ -27,6 +27,8 @@ type step struct {
 	at            state.Time // log time
 	before, after view
 	err           error
+
+	hasWaited, waits bool // of a return, before and after the step
 }
 
 // stepID is the same in all runs. The cause is not, because an event that has waited loses it.
@@ -105,7 +107,11 @@ func (r *Rules) noteEvent(c operators.Context, o *order.Order, p *intake.Parked)
 		return o.Apply(p)
 	}
 	s := r.beginStep(c, identifyEvent(p))
-	s.err = o.Apply(p)
+	if p.Kind == intake.KindReturned {
+		s.err = r.noteReturn(c, s, p, o.Apply)
+	} else {
+		s.err = o.Apply(p)
+	}
 	if s.err != nil {
 		return s.err
 	}

@@ -89,7 +89,13 @@ func (t *trial) followEvent(c operators.Context, o *order.Order, p *intake.Parke
 	}
 	id, follow := identifyEvent(p), findRule(p.Kind)
 	past := t.steps.takeNote(c.Key(), func(s *step) bool { return s.id == id })
+	var waits bool
+	if p.Kind == intake.KindReturned {
+		past, waits = t.takeLastTry(c, p, past)
+	}
 	switch {
+	case waits && (past == nil || !t.readOrder(c).isSame(past.before)):
+		return t.keepWaiting(c, p)
 	case past == nil && follow != nil:
 		return t.applyUnnoted(c, o, p)
 	case past == nil:

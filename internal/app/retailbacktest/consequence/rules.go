@@ -42,7 +42,10 @@ type trial struct {
 	sale        *event.SaleCompleted // the latest
 	overrides   overrides
 	waiting     map[string]bool // the orders with an event that waits for history
-	ownEvents   uint64
+
+	waitingReturns map[waitingReturn]bool
+	retriedReturns journal[step]
+	ownEvents      uint64
 
 	uses            [ruleCount]int64
 	lost            LostSales     // without its units
@@ -69,7 +72,8 @@ func Attach(b *backtest.Backtest) *Rules {
 }
 
 func (r *Rules) addTrial(given *backtest.Trial) {
-	t := &trial{Trial: given, run: newRun(given.Plan), rules: r, absorbed: map[shelfID]int64{}, waiting: map[string]bool{}}
+	t := &trial{Trial: given, run: newRun(given.Plan), rules: r, absorbed: map[shelfID]int64{}, waiting: map[string]bool{},
+		waitingReturns: map[waitingReturn]bool{}}
 	t.lost.Value = map[string]state.Decimal{}
 	kept := operators.Lifetime(event.BuyerRetention) // longer than a void or a return takes
 	t.parcels = operators.Keeps[amount](t.orderStage, "backtest_parcels", kept)
@@ -104,6 +108,7 @@ func (r *Rules) endEntry(s *backtest.Step) error {
 	for i, t := range r.trials {
 		t.countDeadLetters(s.Trials[i].Records)
 		t.wakeOrders()
+		t.wakeReturns()
 		t.reviseCounts(s.Time)
 	}
 	r.sweepJournals(s.Time)

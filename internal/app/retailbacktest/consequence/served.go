@@ -53,6 +53,9 @@ func (t *trial) takeWake(c operators.Context, e *event.OrderShipped, next handle
 		return next(c, e)
 	}
 	if own := t.readOrder(c); own.head != nil {
+		if t.hasRetriedReturn(c.Key()) {
+			t.orders.Parking().ResumeReturns(c)
+		}
 		t.orders.Parking().ResumeParked(c)
 		t.planReview(c, own, own.findStart(""), c.EventTime())
 	}

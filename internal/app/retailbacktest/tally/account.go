@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/state"
 )
@@ -87,7 +88,7 @@ func (a *account) bookNote(n *orderNote, splitPrice state.Decimal) {
 		for _, p := range n.Parcels {
 			a.parcels = append(a.parcels, bookedParcel{parcel: p, attempt: n.Attempt, given: n.Time})
 		}
-		a.decided += a.priceDecision(first, splitPrice)
+		a.decided += a.priceDecision(n, first, splitPrice)
 		a.decisions = append(a.decisions, n)
 	case stepReleased, stepExpired:
 		a.bookRelease(n)
@@ -103,14 +104,14 @@ func (a *account) bookNote(n *orderNote, splitPrice state.Decimal) {
 	}
 }
 
-// priceDecision returns what the parcels from a position on add to the earlier ones. Units that join a parcel cost only
+// priceDecision returns what a decision adds with the parcels from a position on. Units that join a parcel cost only
 // their handling.
-func (a *account) priceDecision(first int, splitPrice state.Decimal) state.Decimal {
+func (a *account) priceDecision(n *orderNote, first int, splitPrice state.Decimal) state.Decimal {
 	terms := priceTogether(a.parcels[first:], splitPrice)
 	cost := sourcing.SumTerms(&terms)
-	isOtherParcel := func(p bookedParcel) bool { return p.Units > p.expired }
-	isVisit := !slices.ContainsFunc(a.parcels, func(p bookedParcel) bool { return !p.IsPickup })
-	isLater := first < len(a.parcels) && !isVisit && slices.ContainsFunc(a.parcels[:first], isOtherParcel)
+	subject := new(explanation.Subject)
+	isLater := n.Attempt > 1 && n.Facts != nil && first < len(a.parcels) &&
+		explanation.Unpack(n.Facts, subject).Render(subject).IsLaterParcel
 	if isLater {
 		cost += splitPrice
 	}

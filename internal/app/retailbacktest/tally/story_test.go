@@ -30,6 +30,7 @@ import (
 func TestStories(t *testing.T) {
 	datadriven.RunTest(t, "testdata/stories", func(t *testing.T, d *datadriven.TestData) string {
 		s := newScript(t)
+		s.position = d.Pos
 		for line := range strings.SplitSeq(d.Input+"\nproduct sku=last", "\n") {
 			s.tell(line)
 		}
@@ -51,6 +52,7 @@ type script struct {
 	log             []*core.Entry
 	further         []operators.Event
 	from            state.Time
+	position        string // of the story
 }
 
 // rulesByComment gives history's policies their rules, which a directive can't express.
@@ -169,7 +171,7 @@ func (s *script) compareRuns() *comparison.Result {
 	}
 	for _, m := range result.Runs[0].Money {
 		if want := published[m.Currency].String(); string(m.DecidedCost) != want {
-			t.Errorf("decided cost = %s %s; want the published %s", m.DecidedCost, m.Currency, want)
+			t.Errorf("%s: decided cost = %s %s; want the published %s", s.position, m.DecidedCost, m.Currency, want)
 		}
 	}
 	return result
