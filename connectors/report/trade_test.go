@@ -38,6 +38,19 @@ func TestSalesFollowShipmentsAndVoids(t *testing.T) {
 	s.expectSums(Question{Measure: "sales-by-fulfiller", By: []string{Total}, Places: []string{"shop"}}, "[[EUR 2 18.00]]")
 }
 
+func TestVoidTakesBackTheCentsOfEachFulfiller(t *testing.T) {
+	s, q := openShop(t), Question{Measure: "sales-by-fulfiller"}
+	s.send("policy.published", `"name":"reports","reports":{"count_sales":true}`)
+	s.send("stock.counted", `"sku":"mug","location":"depot","quantity":1,"document":"1"`)
+	s.send("stock.counted", `"sku":"mug","location":"shop","quantity":1,"document":"1"`)
+	s.send("order.placed", `"order":"A","channel":"own_online","location":"web","currency":"EUR","lines":[`+
+		`{"line":1,"sku":"mug","quantity":2,"unit_price":"10"},{"line":2,"sku":"mug","quantity":1,"unit_price":"-0.01"}]`)
+	s.send("order.shipped", `"order":"A","document":"1"`)
+	s.expectSums(q, "[[depot EUR 1 9.99] [shop EUR 1 10.00]]")
+	s.send("shipment.voided", `"order":"A","document":"1"`)
+	s.expectSums(q, "[[depot EUR 0 0.00] [shop EUR 0 0.00]]")
+}
+
 func TestLargeAmountsAndReturnsOfReceipts(t *testing.T) {
 	s := openShop(t)
 	s.send("policy.published", `"name":"reports","reports":{"count_sales":true}`)

@@ -53,7 +53,12 @@ func (s *bookedShop) applyEvent(kind string, e state.Visitable, envelope operato
 	}
 	effects, err := s.Tell(kind, e, envelope)
 	check(s.t, err)
-	isRefused := slices.ContainsFunc(effects.Records, func(r *operators.Record) bool { return operatortest.DeadLetterOf(r) != nil })
+	isRefused := false
+	for _, r := range effects.Records {
+		if d := operatortest.DeadLetterOf(r); d != nil && !s.books.endWait(d) {
+			isRefused = true
+		}
+	}
 	if isRefused || effects.Duplicate || len(effects.Replies) > 0 && effects.Replies[0].Outcome != "applied" {
 		return false
 	}
@@ -268,6 +273,10 @@ func (l *tradeLoad) advanceOrder(at int) {
 	case o.Pickup != nil:
 		l.sendTwice("order.collected", &event.OrderCollected{Order: o.Order, Document: l.nextNumber()})
 	default:
+		if choice == 3 && !hasShipped { // the return overtakes its shipment
+			l.returnGoods(p, event.ReturnReceived{Order: o.Order})
+			l.Skip(3 * state.Hour)
+		}
 		parcel := &event.OrderShipped{Order: o.Order, Document: l.nextNumber(), Location: l.pickOf("", reserved[0].location)}
 		if l.sendTwice("order.shipped", parcel) && choice == 2 && p.parcels == 1 {
 			l.Skip(state.Hour)
@@ -287,7 +296,7 @@ func (l *tradeLoad) placeAgain(o *event.OrderPlaced) {
 	l.sendTwice("order.placed", &again)
 }
 
-// returnGoods may bring back a unit of a purchase's first line. That is refused if none has left.
+// returnGoods may bring back a unit of a purchase's first line. That waits or is refused if none has left.
 func (l *tradeLoad) returnGoods(p *purchase, e event.ReturnReceived) {
 	if l.random.IntN(2) == 0 {
 		e.Document, e.Location, e.Lines = l.nextNumber(), l.pickOf(tradeStores...), []event.Line{{Line: 1, SKU: p.lines[0].SKU, Quantity: 1}}

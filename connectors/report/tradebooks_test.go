@@ -46,6 +46,7 @@ type purchase struct {
 	lines                            []*bookedLine
 	lastParcel                       []bookedPart
 	decisions                        int64
+	waiting                          []waitingReturn
 }
 
 type bookedLine struct {
@@ -232,7 +233,7 @@ func (b *books) bookEvent(e state.Visitable, at state.Time, records []*operators
 	case *event.SaleCompleted:
 		b.bookReceipt(e, at)
 	case *event.ReturnReceived:
-		b.bookReturn(e, at)
+		b.receiveReturn(e, at)
 	case *event.SaleImported:
 		b.bookReceipt(e.Sold, at)
 	case *event.OrderImported:
@@ -273,6 +274,7 @@ func (b *books) bookShipment(p *purchase, location string, at state.Time) {
 			b.sell(p, bookedPart{line: l, location: "", units: l.Quantity}, at)
 		}
 	}
+	b.resumeReturns(p)
 }
 
 // bookVoid takes back the order's only shipment.
@@ -280,6 +282,8 @@ func (b *books) bookVoid(p *purchase, at state.Time) {
 	for _, part := range p.lastParcel {
 		b.countPromise(p, part, p.left, -1)
 		part.line.giveUp(givenUp{location: part.location, decision: p.decisions})
+	}
+	for _, part := range slices.Backward(p.lastParcel) { // so each location gives back what it has sold
 		part.units = -part.units
 		b.sell(p, part, at)
 	}
@@ -354,6 +358,10 @@ func (b *books) bookDecision(e *event.AllocationDecided, at state.Time) {
 	p, isLater, units := b.purchases[e.Order], e.Attempt > 1, map[string]int64{}
 	var lost []bookedPart
 	p.decisions = e.Attempt
+	hasOpenParcel := map[string]bool{} // the load reports no picking, so later units join these for free
+	for _, part := range p.listReserved("") {
+		hasOpenParcel[part.location] = true
+	}
 	for _, decided := range e.Lines {
 		for _, part := range decided.Parts {
 			units[part.Location] += part.Quantity
@@ -371,7 +379,8 @@ func (b *books) bookDecision(e *event.AllocationDecided, at state.Time) {
 			}
 			l.reserved[part.location] += part.units
 			failed -= part.units
-			cost := int64(place.HandlingCost)*units[part.location] + countIf(p.store == "")*(b.parcel+int64(place.ShippingCost))
+			newParcels := countIf(p.store == "" && !hasOpenParcel[part.location])
+			cost := int64(place.HandlingCost)*units[part.location] + newParcels*(b.parcel+int64(place.ShippingCost))
 			b.addToBoth(p, part, at, isLater, sums{"units": part.units, "units_filled": part.units})
 			b.addToBoth(p, part, at, isLater, sums{"orders": 1}, "order")
 			b.addToBoth(p, part, at, isLater, sums{"served": 1, "splits": countIf(len(units) > 1)}, "served")

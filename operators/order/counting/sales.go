@@ -5,6 +5,9 @@
 package counting
 
 import (
+	"slices"
+	"strings"
+
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -66,7 +69,7 @@ func (k *Counter) CountShipment(c operators.Context, at state.Time, goods []even
 	}
 	for _, sent := range goods {
 		l, _ := k.Rows.ReadLine(sent.Line)
-		for _, p := range sent.Parts {
+		for _, p := range sortParts(c.Level(), spread, sent.Parts, sign) {
 			if items[p.Location] == nil && (p.Location != "" || c.Level() < feature.UnplacedShipments) {
 				locations = append(locations, p.Location)
 			}
@@ -76,6 +79,18 @@ func (k *Counter) CountShipment(c operators.Context, at state.Time, goods []even
 	for _, location := range locations {
 		k.countSales(c, at, location, items[location]...)
 	}
+}
+
+// sortParts puts a line's parts in the sequence for [money.Spread.CountParcel], which takes a shipment's last units
+// first and a void's first units first. Discounted units may differ by a minor unit, so they go to locations by name.
+// A void then takes from each location what it has sold.
+func sortParts(level uint8, spread *money.Spread, parts []event.Part, sign int64) []event.Part {
+	if spread == nil || len(parts) < 2 || level < feature.MinorUnits {
+		return parts
+	}
+	return slices.SortedStableFunc(slices.Values(parts), func(a, b event.Part) int {
+		return -int(sign) * strings.Compare(a.Location, b.Location)
+	})
 }
 
 // CorrectShares adds an amount to what was paid for shipped goods, whose shares of the discounts have changed.
