@@ -88,9 +88,9 @@ func (b *books) countPromise(p *purchase, part bookedPart, done state.Time, sign
 	}
 }
 
-// bookCancellation takes the cancellation of a whole order that is not ready.
+// bookCancellation takes the cancellation of a whole order that is not ready. An unknown order has no promise.
 func (b *books) bookCancellation(p *purchase, at state.Time) {
-	if at > p.promised {
+	if p != nil && at > p.promised {
 		b.breakPromise(p, p.listReserved(""), at, false)
 	}
 }
