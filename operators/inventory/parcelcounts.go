@@ -31,10 +31,11 @@ func (cs consigner) noteArrival(t *Transfer, sh *shelf, units int64, at state.Ti
 }
 
 // listArrivals returns the rows of the arrivals after a shelf's last count.
-func (cs consigner) listArrivals(sh *shelf) (rows []string) {
+func (cs consigner) listArrivals(sh *shelf) []string {
 	if !cs.o.parcelArrivals.HasRows(cs.c) {
 		return nil
 	}
+	var rows []string // declared here, because the closure moves it to the heap
 	from := movementKey(sh.at, sh.row.Counted+1)
 	cs.o.parcelArrivals.ScanFrom(cs.c, sh.at.Key(), from, func(row string, _ *ParcelArrival) bool {
 		rows = append(rows, row)
