@@ -16,6 +16,12 @@ type ranker struct {
 	*call
 
 	RankStock operators.Out[event.HoldRanked]
+
+	// Memory that calls reuse.
+	lines    []*orderrow.Line
+	parts    []rankedPart
+	messages operators.Slab[event.HoldRanked]
+	ranks    operators.Slab[event.HoldRank]
 }
 
 // rankedPart is the rank of a claim on an SKU at one location.
@@ -35,7 +41,8 @@ func (rk *ranker) sendRanks(parts []rankedPart) {
 		return cmp.Or(cmp.Compare(a.sku, b.sku), cmp.Compare(a.attempt, b.attempt), cmp.Compare(a.Location, b.Location))
 	})
 	for parts = slices.Compact(parts); len(parts) > 0; {
-		sku, e := parts[0].sku, &event.HoldRanked{Order: rk.c.Key(), Attempt: parts[0].attempt}
+		sku, e := parts[0].sku, rk.messages.New()
+		e.Order, e.Attempt, e.Ranks = rk.c.Key(), parts[0].attempt, rk.ranks.Make(1)[:0]
 		for ; len(parts) > 0 && parts[0].sku == sku && parts[0].attempt == e.Attempt; parts = parts[1:] {
 			e.Ranks = append(e.Ranks, parts[0].HoldRank)
 		}
@@ -48,8 +55,9 @@ func (rk *ranker) rankReserved(findRank func(*orderrow.ReservedPart) int64) {
 	if !rk.isOn() {
 		return
 	}
-	var parts []rankedPart
-	for _, l := range rk.rows.ListLines(nil) {
+	rk.lines = rk.rows.ListLines(rk.lines[:0])
+	parts := rk.parts[:0]
+	for _, l := range rk.lines {
 		for i := range l.Parts {
 			p := &l.Parts[i]
 			if rank := findRank(p); rank != 0 {
@@ -57,7 +65,9 @@ func (rk *ranker) rankReserved(findRank func(*orderrow.ReservedPart) int64) {
 			}
 		}
 	}
+	rk.parts = parts
 	rk.sendRanks(parts)
+	clear(rk.lines)
 }
 
 // rankPicked follows a report that locations are picking the order, or have it ready. It sends nothing for a repeated
