@@ -312,15 +312,15 @@ type PricedLocation struct {
 }
 
 func (o *Operator) answerBidPrices(r operators.Reader, _ *operators.NoQuestion) (*BidPricesAnswer, error) {
-	return o.describeBidPrices(r, o.shelves.listAtLeast(r), ""), nil
+	return describeBidPrices(o, r, o.shelves.listAtLeast(r), ""), nil
 }
 
 func (o *Operator) answerBidPricesPage(r operators.Reader, q *BidPricesQuestion) (*BidPricesAnswer, error) {
 	shelves, next := o.beginQuery(r).listStep(q.From)
-	return o.describeBidPrices(r, shelves, next), nil
+	return describeBidPrices(o, r, shelves, next), nil
 }
 
-func (o *Operator) describeBidPrices(r operators.Reader, shelves []*Shelf, next string) *BidPricesAnswer {
+func describeBidPrices(o *Operator, r operators.Reader, shelves []*Shelf, next string) *BidPricesAnswer {
 	sheet, tx := o.readSheet(r), o.beginQuery(r)
 	var offers []event.Available
 	for _, s := range shelves {

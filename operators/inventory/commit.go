@@ -59,7 +59,7 @@ func (sh *shelf) isRebooked() bool {
 // storeChanges reclaims reservations without stock, answers queued claims, checks the ledger, writes what
 // changed and wakes backorders.
 func (tx *txn) storeChanges() error {
-	tx.reclaimShortfalls()
+	reclaimer{tx}.reclaimShortfalls()
 	tx.serveQueues()
 	tx.checkInvariants()
 	tx.updateAlerts()
@@ -159,7 +159,7 @@ func (tx *txn) checkInvariants() {
 		if m.Undecided < 0 || m.Reserved < m.Undecided || m.Queued < 0 {
 			panic("inventory: marks out of order")
 		}
-		if row.isOverbooked() && !sh.unfinished && !tx.mayStayOverbooked(row) {
+		if row.isOverbooked() && !sh.unfinished && !(reclaimer{tx}).mayStayOverbooked(row) {
 			panic("inventory: reserved more than there is")
 		}
 	}

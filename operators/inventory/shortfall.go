@@ -30,6 +30,9 @@ func (o *Operator) rankHold(c operators.Context, e *event.HoldRanked) error {
 	return nil
 }
 
+// reclaimer revokes reservations whose units are gone.
+type reclaimer struct{ *txn }
+
 // stepReclaimed is small because each order that loses units may be decided again within the same message.
 //
 // Limit (stock): Orders whose reservations are revoked per step after a stock shortfall.
@@ -37,33 +40,33 @@ func (o *Operator) rankHold(c operators.Context, e *event.HoldRanked) error {
 const stepReclaimed = 32
 
 // reclaimShortfalls takes reservations back where less is on hand than is reserved.
-func (tx *txn) reclaimShortfalls() {
-	for i := 0; i < len(tx.shelves); i++ {
-		if row := &tx.shelves[i].row; row.Marks.Reserved > row.OnHand {
-			tx.reclaimShelves()
+func (rc reclaimer) reclaimShortfalls() {
+	for i := 0; i < len(rc.shelves); i++ {
+		if row := &rc.shelves[i].row; row.Marks.Reserved > row.OnHand {
+			rc.reclaimShelves()
 			return
 		}
 	}
 }
 
-func (tx *txn) reclaimShelves() {
-	budget, isRanked := limitsOf(tx.c).reclaimed, tx.c.Level() >= feature.ShortfallRanks
+func (rc reclaimer) reclaimShelves() {
+	budget, isRanked := limitsOf(rc.c).reclaimed, rc.c.Level() >= feature.ShortfallRanks
 	var found []*event.ShortfallFound
 	noteLoss := func(claim *hold.Claim, parts []event.HoldPart) {
-		found = append(found, tx.describeShortfall(claim, parts))
+		found = append(found, rc.describeShortfall(claim, parts))
 	}
-	for i := 0; i < len(tx.shelves); i++ {
-		sh := tx.shelves[i]
+	for i := 0; i < len(rc.shelves); i++ {
+		sh := rc.shelves[i]
 		short := sh.row.Marks.Reserved - sh.row.OnHand
 		if short <= 0 {
 			continue
 		}
 		s := hold.Shortfall{At: sh.at, Units: short}
 		if budget > 0 && isRanked {
-			first, _ := tx.o.firstRanks.Get(tx.c, sh.at.Key())
-			s.Elsewhere, s.LastOld = tx.countElsewhere(sh.at.Location, short), first.LastOld
+			first, _ := rc.o.firstRanks.Get(rc.c, sh.at.Key())
+			s.Elsewhere, s.LastOld = rc.countElsewhere(sh.at.Location, short), first.LastOld
 		}
-		if budget, short = tx.o.book.ReclaimUnits(tx.c, tx, s, budget, noteLoss); budget == 0 && short > 0 {
+		if budget, short = rc.o.book.ReclaimUnits(rc.c, rc.txn, s, budget, noteLoss); budget == 0 && short > 0 {
 			sh.unfinished = true
 		}
 	}
@@ -71,18 +74,18 @@ func (tx *txn) reclaimShelves() {
 		slices.Reverse(found)
 	}
 	for _, e := range found {
-		tx.o.Shortfall.Emit(tx.c, e.Order, e)
+		rc.o.Shortfall.Emit(rc.c, e.Order, e)
 	}
 }
 
-func (tx *txn) describeShortfall(claim *hold.Claim, parts []event.HoldPart) *event.ShortfallFound {
+func (rc reclaimer) describeShortfall(claim *hold.Claim, parts []event.HoldPart) *event.ShortfallFound {
 	left := sumUnits(claim.Parts) - sumUnits(parts)
 	if claim.Attempt > event.ConsignmentClaims { // such a claim grows, but its order tells shortfalls apart by what is left
-		if t, _ := tx.o.transfers.Get(tx.c, event.NameConsignment(claim.Order, claim.Attempt)); t.Earmark != nil {
+		if t, _ := rc.o.transfers.Get(rc.c, event.NameConsignment(claim.Order, claim.Attempt)); t.Earmark != nil {
 			left += sumUnits(t.Earmark.Lines)
 		}
 	}
-	return &event.ShortfallFound{Order: claim.Order, Attempt: claim.Attempt, SKU: tx.c.Key(), Left: left, Parts: parts}
+	return &event.ShortfallFound{Order: claim.Order, Attempt: claim.Attempt, SKU: rc.c.Key(), Left: left, Parts: parts}
 }
 
 // Limit (stock): Stock pools that a shortfall checks for replacement units.
@@ -91,19 +94,19 @@ func (tx *txn) describeShortfall(claim *hold.Claim, parts []event.HoldPart) *eve
 const maxCheckedShelves = 256
 
 // countElsewhere returns how many of the wanted units other locations could promise.
-func (tx *txn) countElsewhere(location string, wanted int64) (units int64) {
+func (rc reclaimer) countElsewhere(location string, wanted int64) (units int64) {
 	seen := 0
-	tx.o.shelves.Scan(tx.c, "", func(_ string, row *Shelf) bool {
+	rc.o.shelves.Scan(rc.c, "", func(_ string, row *Shelf) bool {
 		if seen++; seen > maxCheckedShelves {
-			operators.CountForgotten(tx.c, "unchecked_pools", 1)
+			operators.CountForgotten(rc.c, "unchecked_pools", 1)
 			units = wanted
 			return false
 		}
-		if sh := tx.loadedShelf(row.place()); sh != nil {
+		if sh := rc.loadedShelf(row.place()); sh != nil {
 			row = &sh.row
 		}
 		if row.Location != location {
-			units += tx.finder.publishedATP(row)
+			units += rc.finder.publishedATP(row)
 		}
 		return units < wanted
 	})
@@ -111,6 +114,6 @@ func (tx *txn) countElsewhere(location string, wanted int64) (units int64) {
 }
 
 // mayStayOverbooked reports whether a shelf's shortfall may wait for its undecided holds; see [hold.Book.ReclaimUnits].
-func (tx *txn) mayStayOverbooked(s *Shelf) bool {
-	return tx.c.Level() >= feature.ShortfallRanks && s.Marks.Reserved-s.Marks.Undecided <= s.OnHand
+func (rc reclaimer) mayStayOverbooked(s *Shelf) bool {
+	return rc.c.Level() >= feature.ShortfallRanks && s.Marks.Reserved-s.Marks.Undecided <= s.OnHand
 }
