@@ -55,7 +55,7 @@ func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []e
 		given, err = m.spreadDocument(orderrow.ExpandBundles(m.level, &m.rows, given, p.Kind), p)
 	} else if isEdited && m.level < feature.LineIdentity {
 		m.resolveLines(given)
-	} else if isEdited && (p.Kind == intake.KindShipped || p.Kind == intake.KindReturned) {
+	} else if isEdited && (p.Kind == intake.KindShipped || p.Kind == intake.KindReturned) && !m.hasRepeatedSKU() {
 		given, err = m.spreadDocument(given, p) // which recognises a second report with other line numbers
 		bySKU = true
 	}
@@ -96,6 +96,19 @@ func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []e
 		lines = append(lines, l)
 	}
 	return lines, given, nil
+}
+
+// hasRepeatedSKU reports whether two lines have one SKU. After an edit, the sender's number for one of those lines may
+// be the stored number of the other, so the numbers cannot show that a report is a repeat.
+func (m *matcher) hasRepeatedSKU() bool {
+	seen := map[string]bool{}
+	for _, l := range m.rows.ListLines(nil) {
+		if seen[l.SKU] {
+			return true
+		}
+		seen[l.SKU] = true
+	}
+	return false
 }
 
 // readSigns returns a copy of an event's lines in which only discounts are negative, and whether they must be found by SKU.
