@@ -94,7 +94,7 @@ var shopOrders = []struct {
 		// S00005  2        2×7.50 = 15, without a buyer; it has not left
 		// S00002 is a quotation, and S00004 cancelled.
 		file: "odoo-orders.csv", flags: "--set currency=USD --timezone America/Phoenix", status: "Locked",
-		totals:    map[string]string{"ordered": "8 182.40", "shipped": "4 94.066667"},
+		totals:    map[string]string{"ordered": "8 182.40", "shipped": "4 94.07"},
 		purchases: map[string]int{"email/ann@example.org": 1, "account/Birch%20Ltd": 1},
 	},
 	{

@@ -2,6 +2,7 @@ package trade
 
 import (
 	"slices"
+	"strings"
 
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
@@ -21,7 +22,7 @@ func ReadVoid(
 	}
 	sold := findSoldSKUs(c, products, e.Lines)
 	isGoods := func(l event.Line) bool {
-		if l.UnitPrice >= 0 || l.SKU == "" || sold[l.SKU] {
+		if l.UnitPrice >= 0 || namesNoGoods(l.SKU) || sold[l.SKU] {
 			return false
 		}
 		p := products.Get(c, l.SKU)
@@ -42,6 +43,13 @@ func ReadVoid(
 		}
 	}
 	return &read
+}
+
+// amountNames are the SKUs that tills and exports give to a line that is only an amount.
+var amountNames = []string{"", "adjustment", "coupon", "discount", "rebate", "refund", "voucher"}
+
+func namesNoGoods(sku string) bool {
+	return slices.ContainsFunc(amountNames, func(name string) bool { return strings.EqualFold(name, sku) })
 }
 
 // paysOut reports whether a receipt has a negative total, but no negative quantity.
@@ -80,7 +88,7 @@ func mayBeVoucher(p *event.Product) bool { return p == nil || p.WithoutStock && 
 // canBeVoided excludes the lines with a negative price that can't be goods.
 func canBeVoided(c operators.Context, products operators.Broadcast[event.Product], l event.Line) bool {
 	p := products.Get(c, l.SKU)
-	return l.UnitPrice >= 0 || l.SKU != "" && (p == nil || p.Decimals == l.Decimals)
+	return l.UnitPrice >= 0 || !namesNoGoods(l.SKU) && (p == nil || p.Decimals == l.Decimals)
 }
 
 // readNegatedRefund is for a receipt whose returned lines have prices of both signs. No discount is worth more than
