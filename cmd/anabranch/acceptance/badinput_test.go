@@ -113,7 +113,7 @@ func badInputs() []bad {
 		{code: "cancel_exceeds", topic: "sales", document: about("order.cancelled", 3)},
 		{code: "ship_exceeds", topic: "sales", document: func(id string) string { return after("order.shipped", id, "first", "ship-1", 9) }},
 		{code: "reject_exceeds", topic: "sales", document: about("order.rejected", 9)},
-		{code: "return_exceeds", topic: "sales", document: about("return.received", 4)},
+		{code: "return_exceeds", topic: "sales", document: about("return.received", 6)},
 	}
 }
 
