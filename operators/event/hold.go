@@ -251,6 +251,9 @@ type BackorderTerms struct {
 	Lines         int64        `v:"lines"` // how many the order has
 	IsReservation bool         `v:"reservation"`
 	RejectedBy    []string     `v:"rejected_by"` // some or all of the locations that have rejected it
+
+	// Locations with a daily capacity at which it has an unpicked parcel. Units that join the parcel need no capacity.
+	OpenAt []string `v:"open_at" since:"feature.WholeOrders" rare:"true"`
 }
 
 // NamedStore returns the only location that can serve the order, or "".

@@ -3417,6 +3417,9 @@ func (x *BackorderTerms) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(12).String(x.Channel).String(x.Currency).String(x.Location).Optional(e, x.Destination != nil, x.Destination).Int(int64(x.PromisedBy)).
 			Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.LocationGroup).Bool(x.KnownBuyer).Int(x.Lines).Bool(x.IsReservation).Strings(e, x.RejectedBy))
+		if e.Level() >= feature.WholeOrders && (len(x.OpenAt) > 0) {
+			e.End(e.Fields(1).Strings(e, x.OpenAt))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Channel).String(&x.Currency).String(&x.Location)
 		state.VisitOptional(v, "destination", &x.Destination)
@@ -3424,9 +3427,15 @@ func (x *BackorderTerms) Visit(v state.Visitor) {
 		state.VisitOptional(v, "pickup", &x.Pickup)
 		d.Fields(5).String(&x.Service).String(&x.LocationGroup).Bool(&x.KnownBuyer).Int(&x.Lines).Bool(&x.IsReservation)
 		state.VisitStrings(v, "rejected_by", &x.RejectedBy)
+		if d.Level() >= feature.WholeOrders && d.VisitsRare(false) {
+			state.VisitStrings(v, "open_at", &x.OpenAt)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(60+len(x.Channel)+len(x.Currency)+len(x.Location)+len(x.Service)+len(x.LocationGroup)).AddStruct(x.Destination != nil, x.Destination).
 			AddStruct(x.Pickup != nil, x.Pickup).AddStrings(x.RejectedBy)
+		if b.Level() >= feature.WholeOrders && (len(x.OpenAt) > 0) {
+			b.Add(5).AddStrings(x.OpenAt)
+		}
 	} else {
 		v.String("channel", &x.Channel)
 		v.String("currency", &x.Currency)
@@ -3440,6 +3449,9 @@ func (x *BackorderTerms) Visit(v state.Visitor) {
 		v.Int("lines", &x.Lines)
 		v.Bool("reservation", &x.IsReservation)
 		state.VisitStrings(v, "rejected_by", &x.RejectedBy)
+		if v.Level() >= feature.WholeOrders && state.VisitsRare(v, len(x.OpenAt) > 0) {
+			state.VisitStrings(v, "open_at", &x.OpenAt)
+		}
 	}
 }
 

@@ -32,7 +32,41 @@ func (c *call) describeWait(
 		r := rejections.Stored(c.c, location) // a place that units were moved away from may still supply them
 		return !r.IsOfWholeOrder() && !slices.Contains(r.SKUs, sku)
 	})
-	return r.DescribeWait(rejecting)
+	if last != nil {
+		return r.DescribeWait(rejecting, last.OpenAt)
+	}
+	return r.DescribeWait(rejecting, c.listLimitedParcels())
+}
+
+// listLimitedParcels returns the locations with a daily capacity at which later units can join an unpicked parcel.
+// It has the limits of [attempt.describeEarlier].
+func (c *call) listLimitedParcels() (locations []string) {
+	if c.level < feature.WholeOrders || c.head.Reserved == 0 || c.head.IsReservation() {
+		return nil
+	}
+	lines := 0
+	c.rows.ScanLines(func(l *orderrow.Line) bool {
+		for _, p := range l.Parts {
+			at := c.Locations.Get(c.c, p.Location)
+			if at != nil && at.DailyCapacity > 0 && len(locations) < maxOpenParcels &&
+				!slices.Contains(locations, p.Location) && !c.rows.IsPicked(p.Location, p.DecidedBy()) {
+				locations = append(locations, p.Location)
+			}
+		}
+		lines++
+		return lines < maxParcelLines
+	})
+	return locations
+}
+
+// opensParcelForBackorders reports whether a later decision has opened a parcel at a location with a daily capacity,
+// while lines of earlier decisions wait for supply.
+func (d *decision) opensParcelForBackorders() bool {
+	if d.head.Attempt == 1 || !d.head.Backorder || d.level < feature.WholeOrders {
+		return false
+	}
+	opens := slices.ContainsFunc(d.usedPlaces(), func(k int) bool { return d.market.Places[k].Capacity != "" })
+	return opens && slices.ContainsFunc(d.rows.ListLines(nil), func(l *orderrow.Line) bool { return l.Backordered > 0 })
 }
 
 // listFullDays returns the capacities that the running attempt has found used up, for one of its SKUs.

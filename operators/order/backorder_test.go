@@ -150,6 +150,46 @@ func TestFullStoreWakesFewBackorders(t *testing.T) {
 	}
 }
 
+func TestBackorderJoinsItsParcelAtAFullStore(t *testing.T) {
+	for _, isPicked := range []bool{false, true} {
+		w := newWaitingRoom(t, 1, core.Level)
+		w.say(awayStore + "daily_capacity=1")
+		w.say("receive sku=B location=away pool=store qty=1")
+		for i := range 5 {
+			w.place(fmt.Sprint("O", i), "", 1)
+		}
+		w.say("place order=last backorder\nline=1 sku=B qty=1 price=10\nline=2 sku=A qty=1 price=10")
+		want := int64(2)
+		if isPicked {
+			w.say("order.picking order=last")
+			want = 1
+		}
+		w.decisions = 0
+		w.receive("away", "store", 10)
+		w.say("clock +20m")
+		if w.served["last"] != want || w.decisions > 10 {
+			t.Errorf("picked: %t: %d decisions served %v; want %d units for the last order, in at most 10",
+				isPicked, w.decisions, w.served, want)
+		}
+	}
+}
+
+func TestBackorderJoinsAParcelThatAnotherBackorderHasOpened(t *testing.T) {
+	w := newWaitingRoom(t, 1, core.Level)
+	w.say(awayStore + "daily_capacity=1")
+	w.say("stock.ordered sku=B location=home supplier_order=po quantity=1 arrives=+1h")
+	for i := range 5 {
+		w.place(fmt.Sprint("O", i), "", 1)
+	}
+	w.say("place order=last backorder\nline=1 sku=B qty=1 price=10\nline=2 sku=A qty=1 price=10")
+	w.say("receive sku=B location=away pool=store qty=1")
+	w.say("clock +1s")
+	w.receive("away", "store", 10)
+	if w.say("clock +20m"); w.served["last"] != 2 {
+		t.Errorf("served %v; want 2 units for the last order", w.served)
+	}
+}
+
 // Among a hundred stores an order searches, and knows most of them only by their loads.
 func TestOneOrderFindsAllStoresFull(t *testing.T) {
 	for _, stores := range []int{50, 100} {

@@ -15,11 +15,12 @@ import (
 
 // DescribeWait returns what decides where a request may be served, for the SKUs that it waits for. Whatever [assessor]
 // reads of a request must be set here and read in [Screen.Admits]. Otherwise a backorder could sleep beside units that it may take.
-func (r *Request) DescribeWait(rejectedBy []string) *event.BackorderTerms {
+func (r *Request) DescribeWait(rejectedBy, openAt []string) *event.BackorderTerms {
 	return &event.BackorderTerms{
 		Channel: r.Channel, Currency: r.Currency, Location: r.Location, Destination: r.Destination, PromisedBy: r.PromisedBy,
 		Pickup: r.Pickup, Service: r.Service, LocationGroup: r.LocationGroup,
 		KnownBuyer: r.KnownBuyer, Lines: r.LineCount, IsReservation: r.IsReservation, RejectedBy: rejectedBy,
+		OpenAt: openAt,
 	}
 }
 
@@ -97,6 +98,9 @@ func (s *Screen) IsSpent() bool { return s.ruleWork >= maxRuleWork }
 // Admits reports whether an order could now take an SKU from a pool. fullDays are the capacities that are known to
 // have no parcel left. All others count as free.
 func (s *Screen) Admits(c operators.Context, t *event.BackorderTerms, sku *SKU, at *event.Available, fullDays []string) bool {
+	if slices.Contains(t.OpenAt, at.Location) {
+		fullDays = nil
+	}
 	s.order = waitingOrder{rejectedBy: t.RejectedBy, fullDays: fullDays}
 	m := &s.market
 	m.Request = Request{
