@@ -21,7 +21,7 @@ func (o *Order) settleDiscounts() {
 	o.totals.correctTotal(trade.OutcomeFailed, event.TotalsAdded{Amount: by.Failed})
 	o.totals.correctTotal(trade.OutcomeAllocated, event.TotalsAdded{Amount: -by.Failed})
 	o.totals.correctTotal(trade.OutcomeShipped, event.TotalsAdded{Amount: by.Shipped})
-	if by.Sales != 0 && o.shared.load().countsSales {
+	if len(by.Sales) > 0 && o.shared.load().countsSales {
 		o.reporter.counter.CorrectShares(o.c, by.Sales)
 	}
 	if money.IsByBrand(o.c, o.Products, spread) {

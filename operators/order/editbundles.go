@@ -50,31 +50,60 @@ func (list *editList) addBundle(sent *sentItem, partner, model *item) {
 	for _, e := range []evidence{samePrice | sameQuantity, sameQuantity, sameKind} {
 		p.pairBy(e, stored, part)
 	}
+	var positions []int // of the bundle's edits
+	for _, l := range lines {
+		positions = append(positions, list.positions[l.Line])
+	}
 	for i, at := range p.partners {
 		if at == unpaired {
+			positions = append(positions, len(list.edits))
 			list.addWanted(wanted[i], nil)
 		} else {
 			list.addWanted(wanted[i], lines[at])
 		}
+	}
+	if partner != nil && !partner.isRemoved() && len(wanted) != len(partner.listParts()) {
+		list.regroupCancelled(positions)
+	}
+}
+
+// regroupCancelled follows a new price whose rounding remainder needs a further line, or one line less. It divides each
+// SKU's cancelled units among the bundle's lines, so that cancelled bundles stay cancelled.
+func (list *editList) regroupCancelled(positions []int) {
+	cancelled, fewer, each := map[string]int64{}, map[string]int64{}, map[string]int64{}
+	for _, at := range positions {
+		e := &list.edits[at]
+		cancelled[e.line.SKU] += e.line.Cancelled
+		fewer[e.line.SKU] += e.line.Quantity - e.want.Quantity
+		if e.want.Bundle != nil {
+			each[e.line.SKU] += e.want.Bundle.Each
+		}
+	}
+	for _, at := range positions {
+		e := &list.edits[at]
+		sku := e.line.SKU
+		cancelled[sku] = max(0, cancelled[sku]-max(0, fewer[sku])) // cancelled units are removed first
+		delete(fewer, sku)
+		if e.want.Bundle != nil {
+			e.regrouped = min(e.want.Quantity, cancelled[sku]*e.want.Bundle.Each/each[sku])
+			cancelled[sku], each[sku] = cancelled[sku]-e.regrouped, each[sku]-e.want.Bundle.Each
+		}
+		e.isRegrouped = true
 	}
 }
 
 // listKeptParts returns the wanted parts of a bundle that the order already has. Its price is final once any part has
 // shipped. Until then a new price is divided as in a new order, if that needs no other goods.
 func (list *editList) listKeptParts(sent *sentItem, bundle *item) []event.ResolvedLine {
-	recipe, hasShipped, hasCancelled := bundle.listParts(), false, false
-	for _, part := range recipe {
-		l := &list.edits[list.positions[part.Line]].line
-		hasShipped, hasCancelled = hasShipped || l.Shipped > 0, hasCancelled || l.Cancelled > 0
-	}
+	recipe := bundle.listParts()
+	hasShipped := slices.ContainsFunc(recipe, func(l *orderrow.Line) bool { return l.Shipped+l.Substituted > 0 })
 	if hasShipped || sent.price == bundle.price {
 		return list.applyRecipe(sent.line, recipe, false)
 	}
-	// The rounding remainder may need a further line, or one line less. Cancelled units can't follow it there.
-	if hasSameGoods(recipe, sent.resolved) && (!hasCancelled || len(recipe) == len(sent.resolved)) {
+	if hasSameGoods(recipe, sent.resolved) {
 		return sent.resolved
 	}
-	return list.applyRecipe(sent.line, orderrow.RepriceRecipe(list.rows, recipe, sent.price, !hasCancelled), true)
+	return list.applyRecipe(sent.line, orderrow.RepriceRecipe(list.rows, recipe, sent.price, true), true)
 }
 
 // hasSameGoods reports whether today's product has the parts of a recipe.

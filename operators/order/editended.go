@@ -19,8 +19,13 @@ func (e *lineEdit) describeGoods() itemID {
 	return itemID{kind: newLineKind(l.SKU, price, l.WithoutStock, l.Bundle), price: price}
 }
 
-// countAdded returns by how many units the line grows.
-func (e *lineEdit) countAdded() int64 { return max(0, e.want.Quantity-e.line.Quantity) }
+// countAdded returns by how many units the line grows. A regrouped line only takes units from the rest of its bundle.
+func (e *lineEdit) countAdded() int64 {
+	if e.isRegrouped {
+		return 0
+	}
+	return max(0, e.want.Quantity-e.line.Quantity)
+}
 
 // keepShipped raises wanted quantities to what has shipped. That excess counts towards the other lines that may mean
 // the same units. The lines note what is left of the excess.
@@ -77,6 +82,9 @@ func keepCancelled(edits []lineEdit) {
 	growth, dropped := map[itemID]int64{}, map[itemID]int64{}
 	for i := range edits {
 		e := &edits[i]
+		if e.isRegrouped {
+			continue
+		}
 		goods, added := e.describeGoods(), e.want.Quantity-e.line.Quantity
 		growth[goods] += added
 		dropped[goods] += min(max(0, -added), e.line.Cancelled-e.line.Substituted)

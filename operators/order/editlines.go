@@ -30,7 +30,12 @@ func (b *editBatch) editLine(e *lineEdit) error {
 	}
 	// Cancelled units go first: a shop may report one removal both ways.
 	fewer := max(0, l.Quantity-e.want.Quantity)
-	fewer -= orderrow.TakeUnits(&l.Cancelled, fewer)
+	if e.isRegrouped {
+		fewer = max(0, l.Quantity-l.Cancelled-(e.want.Quantity-e.regrouped))
+		l.Cancelled = e.regrouped
+	} else {
+		fewer -= orderrow.TakeUnits(&l.Cancelled, fewer)
+	}
 	l.Substituted = min(l.Substituted, l.Cancelled)
 	l.Cancelled += e.inherited
 	e.removed = fewer

@@ -112,6 +112,16 @@ func formatUnits(name string, price state.Decimal, counts ...int64) string {
 	return text
 }
 
+func TestPricedReportOfAKnownParcelIsADuplicate(t *testing.T) {
+	s := openCupShop(t, feature.Newest)
+	s.playStep("O", "place", "", parseLines(t, "1 cup 2@10, 2 cup 1@-2"))
+	s.playStep("O", "ship", "S", parseLines(t, "1 cup 1@0"))
+	s.playStep("O", "ship", "S", parseLines(t, "7 cup 1@10"))
+	if got, want := strings.Join(s.listUnits("O"), ", "), "cup@-2 shipped=1, cup@10 open=1 shipped=1"; got != want {
+		t.Errorf("units = %s; want %s", got, want)
+	}
+}
+
 func TestEditKeepsEachLine(t *testing.T) {
 	for _, c := range []struct{ name, steps, want string }{
 		{"loose line beside a cancelled bundle", "place 1 set 3@32; cancel 1 set 2@0; edit 1 set 3@32, 2 pot 1@30",
@@ -158,6 +168,19 @@ func TestEditKeepsEachLine(t *testing.T) {
 			"edit 1 gift 1@5, 2 set 1@32", "gift@5 shipped=1, set/cup@8 shipped=1, set/pot@24 open=1"},
 		{"repriced bundle has whole cents", "place 1 trio 1@30; edit 1 trio 1@10",
 			"trio/cup@3.33 open=2, trio/cup@3.34 open=1"},
+		{"repriced bundle keeps its cancelled units", "place 1 trio 2@30; cancel 1 trio 1@0; edit 1 trio 2@10",
+			"trio/cup@3.33 open=2 cancelled=2, trio/cup@3.34 open=1 cancelled=1"},
+		{"repriced bundle loses its remainder line", "place 1 trio 2@10; cancel 1 trio 1@0; edit 1 trio 2@30",
+			"trio/cup@10 open=3 cancelled=3"},
+		{"repriced bundle beside a removed one",
+			"place 1 trio 1@60, 2 trio 2@30; ship 1 trio 1@0; cancel 2 trio 1@0; edit 2 trio 2@31",
+			"trio/cup@10.33 open=2 cancelled=2, trio/cup@10.34 open=1 cancelled=1, trio/cup@20 shipped=3"},
+		{"equal line inserted", "place 1 cup 3@10, 2 cup 1@10; cancel 1 cup 3@0; edit 1 cup 2@10, 2 cup 3@10, 3 cup 1@10",
+			"cup@10 cancelled=3, cup@10 open=1, cup@10 open=2"},
+		{"a price selects a shipment's line", "place 1 cup 1@10, 2 cup 1@20; ship 1 cup 1@20",
+			"cup@10 open=1, cup@20 shipped=1"},
+		{"a price selects the next line", "place 1 cup 1@10, 2 cup 1@20, 3 cup 1@10; ship 1 cup 1@10; ship 1 cup 1@10",
+			"cup@10 shipped=1, cup@10 shipped=1, cup@20 open=1"},
 		{"reopened", "place 1 set 1@32, 2 pot 1@30; cancel; reopen 1 pot 2@30, 2 set 1@32",
 			"pot@30 open=2, set/cup@8 open=1, set/pot@24 open=1"},
 

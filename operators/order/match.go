@@ -43,8 +43,9 @@ func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []e
 	given, bySKU := m.readSigns(p)
 	bySKU = bySKU || m.rows.Head.ReadExtras().Bundles
 	isEdited := m.rows.IsEdited()
-	if isEdited && m.level >= feature.LineIdentity {
+	if m.level >= feature.LineIdentity && (isEdited || m.needsPrices(p)) {
 		given = m.identifyLines(given, p)
+		bySKU = bySKU || !isEdited // which recognises a second report with other line numbers
 	}
 	if p.Kind == intake.KindReturned {
 		var hasDropped bool
@@ -96,6 +97,24 @@ func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []e
 		lines = append(lines, l)
 	}
 	return lines, given, nil
+}
+
+// needsPrices reports whether the prices of a shipment or its void must tell lines of one SKU apart.
+func (m *matcher) needsPrices(p *intake.Parked) bool {
+	hasOtherPrice := func(g event.Line) bool {
+		if g.UnitPrice <= 0 {
+			return false
+		}
+		l, _ := m.rows.ReadLine(g.Line)
+		return l.SKU != g.SKU || l.UnitPrice != g.UnitPrice
+	}
+	return m.selectsByPrice(p.Kind) && !p.Cumulative && m.rows.CountLines() > 1 &&
+		slices.ContainsFunc(p.Lines, hasOtherPrice) && m.hasRepeatedSKU()
+}
+
+// selectsByPrice reports whether a stated price has no other meaning in a kind of event.
+func (m *matcher) selectsByPrice(kind string) bool {
+	return m.level >= feature.LineIdentity && (kind == intake.KindShipped || kind == intake.KindVoided)
 }
 
 // hasRepeatedSKU reports whether two lines have one SKU. After an edit, the sender's number for one of those lines may
@@ -203,6 +222,11 @@ func (m *matcher) spreadLines(given []event.Line, kind string) (spread []event.L
 	}
 	for i := range given {
 		g := &given[i]
+		for _, to := range bySKU[g.SKU] {
+			if g.UnitPrice > 0 && lines[to].UnitPrice == g.UnitPrice && m.selectsByPrice(kind) {
+				fill(g, to)
+			}
+		}
 		for _, to := range bySKU[g.SKU] {
 			// A discount may name the SKU that it is for. Only its sign tells it from a fee.
 			hasOtherSign := isLikeReceipt && (lines[to].UnitPrice < 0) != (lines[first[i]].UnitPrice < 0)

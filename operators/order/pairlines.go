@@ -19,10 +19,13 @@ type lineEdit struct {
 	sentAs    int64 // the sender's number in the last version that lists the line
 	inherited int64 // cancelled units that the line takes over from another
 	removed   int64 // uncancelled units that the edit has taken off the line
+
+	isRegrouped bool  // see [editList.regroupCancelled]
+	regrouped   int64 // its cancelled units after that
 }
 
 func (e lineEdit) addsGoods() bool {
-	return !e.line.WithoutStock && e.want.Quantity-e.inherited > e.line.Quantity
+	return !e.line.WithoutStock && !(e.isRegrouped && e.regrouped == e.want.Quantity) && e.want.Quantity-e.inherited > e.line.Quantity
 }
 
 // sentItem is a line of a new version.
@@ -134,9 +137,9 @@ func pairItems(stored []item, sent []sentItem) []int {
 	}
 	anySent := func(i int) (itemID, bool) { return sent[i].itemID, true }
 	isOrdered := func(it *item) bool { return it.quantity > 0 }
-	for _, e := range []evidence{
-		sameNumber | samePrice | sameQuantity, samePrice | sameQuantity, sameNumber | samePrice, samePrice,
-	} {
+	p.pairBy(sameNumber|samePrice|sameQuantity, storedIf(isOrdered), anySent)
+	p.pairBy(sameNumber|samePrice, storedIf(findGrown(stored, sent)), anySent)
+	for _, e := range []evidence{samePrice | sameQuantity, sameNumber | samePrice, samePrice} {
 		p.pairBy(e, storedIf(isOrdered), anySent)
 	}
 	// A version may list units that were shipped although they were not ordered.
@@ -164,6 +167,21 @@ func pairItems(stored []item, sent []sentItem) []int {
 		p.pairBy(e, storedIf((*item).isRemoved), anySent)
 	}
 	return p.partners
+}
+
+// findGrown returns a test for the items of a kind and price that a version only adds to: each keeps its number and at
+// least its quantity. A new line may then have the quantity that such an item had.
+func findGrown(stored []item, sent []sentItem) func(*item) bool {
+	quantities, hasLost := map[itemID]int64{}, map[itemID]bool{}
+	for i := range sent {
+		quantities[sent[i].reduceTo(sameNumber|samePrice)] = sent[i].quantity
+	}
+	for i := range stored {
+		if it := &stored[i]; quantities[it.reduceTo(sameNumber|samePrice)] < it.quantity {
+			hasLost[it.reduceTo(samePrice)] = true
+		}
+	}
+	return func(it *item) bool { return it.quantity > 0 && !hasLost[it.reduceTo(samePrice)] }
 }
 
 // numberLines gives each new line the sender's number, displacing a removed line, or else the

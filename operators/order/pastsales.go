@@ -42,7 +42,11 @@ func (k *pastSales) readWorth() shippedWorth {
 	}
 	worth, spread := shippedWorth{}, k.loadSpread()
 	for _, l := range k.rows.ListLines(nil) {
-		worth[l.Line] = priceUnits(spread, l, l.Shipped)
+		item := priceUnits(spread, l, l.Shipped)
+		if spread != nil {
+			item.Amount, item.Discount = item.Amount-spread.StrandedOf(l.Line), item.Discount+spread.StrandedOf(l.Line)
+		}
+		worth[l.Line] = item
 	}
 	return worth
 }

@@ -66,6 +66,9 @@ func (m *matcher) identifyLines(given []event.Line, p *intake.Parked) []event.Li
 	for _, numbering := range numberings {
 		pairs.pairBy(sameNumber|samePrice, numbering, priced)
 	}
+	if !isFromShop { // the price of a return or cancellation may be a refund that equals another line's price by chance
+		pairs.pairBy(samePrice, byDecision, priced)
+	}
 	for _, numbering := range numberings {
 		pairs.pairBy(sameNumber, numbering, sent)
 		pairs.pairBy(sameNumber, numbering, unpricedDiscount)

@@ -13,8 +13,9 @@ import (
 
 // The simple way to list shipments is a row for each. But most orders leave in one parcel, and that row would add a
 // third to the rows that a shipment writes. So an order without such rows has implied shipments: those that its history
-// tells, and the one that its lines, its document number and its decision add up to. Orders from before feature.Parcels
-// have the same. [shipmentLog.storeImplied] gives them rows as soon as the order has more to tell.
+// tells, and the one that its lines and its [orderrow.OnlyParcel] add up to. An order from before feature.Parcels has
+// only its document number and its decision for that. [shipmentLog.storeImplied] gives the shipments rows as soon as the
+// order has more to tell.
 //
 // Invariant: an order has a row for each of its shipments, or for none.
 
@@ -88,9 +89,11 @@ func (sl *shipmentList) listImplied(r operators.Reader, rows *orderrow.Rows, pen
 	history := rows.ListHistory()
 	list := listRecorded(history)
 	if rest, at := listUnrecorded(rows, list); rest != nil {
-		numbered := sl.listUnrecordedNumbers(r, list, pending)
-		if len(numbered) == 0 { // the number has expired
-			numbered = []orderrow.Shipment{{State: event.ChangeShipped, At: at}}
+		numbered := []orderrow.Shipment{{State: event.ChangeShipped, At: at}}
+		if only := rows.Head.OnlyParcel; only != nil {
+			numbered[0].Document = only.Document
+		} else if found := sl.listUnrecordedNumbers(r, list, pending); found != nil { // otherwise it has expired
+			numbered = found
 		}
 		if len(numbered) == 1 { // otherwise nothing says which of them had which goods
 			sl.addDecidedParts(r, rows.Head, rest)
@@ -196,6 +199,12 @@ func (sl *shipmentList) listUnrecordedNumbers(r operators.Reader, recorded []ord
 
 // addDecidedParts gives lines the places that the decisions have named, as far as these leave no doubt.
 func (sl *shipmentList) addDecidedParts(r operators.Reader, head *orderrow.Head, lines []orderrow.ShippedLine) {
+	if only := head.OnlyParcel; only != nil {
+		for i := range lines {
+			lines[i].Parts = []event.Part{{Location: only.Location, Pool: only.Pool, Quantity: lines[i].Quantity}}
+		}
+		return
+	}
 	decisions := sl.decisionLog.listDecisionsUpTo(r, head, maxInferredAttempts)
 	if len(decisions) == 0 || decisions[0].Attempt != 1 { // an expired one may have named the place
 		return

@@ -82,6 +82,17 @@ func TestLargeShipmentAndReturnAreListedWhole(t *testing.T) {
 	}
 }
 
+func TestOnlyShipmentOutlastsItsDecision(t *testing.T) {
+	s := newParcelShop(t, feature.Parcels, 1)
+	tell(t, s.Rig, "order.shipped", &event.OrderShipped{Order: "O", Document: "S"})
+	for range 40 {
+		if _, err := s.Step(state.Day); err != nil {
+			t.Fatal(err)
+		}
+	}
+	wantShipments(t, s.Rig, "O", `S shipped from "shop", 1 lines, ""`)
+}
+
 func TestShipmentsOfAnEarlierLevelAreListed(t *testing.T) {
 	s := newParcelShop(t, feature.Parcels-1, 4)
 	step := func(eventType string, e state.Visitable) {

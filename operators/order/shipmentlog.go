@@ -48,7 +48,10 @@ func (lg *shipmentLog) mayHaveShipments() bool {
 // addShipment lists a shipment to the customer, or a collection.
 func (lg *shipmentLog) addShipment(p *intake.Parked, sent *releaseBatch, isInHistory bool) {
 	isAsDecided := lg.head.Attempt == 1 && lg.head.Releases == 0 && lg.head.Reserved == 0 && !lg.awaitsSupply()
-	if lg.level < feature.Parcels || len(sent.claims) > 0 && (isInHistory || isAsDecided) && lg.mayBeImplied(p) {
+	if lg.level < feature.Parcels {
+		return
+	}
+	if len(sent.claims) > 0 && lg.mayBeImplied(p) && (isInHistory || isAsDecided && lg.noteOnlyParcel(p, sent)) {
 		return
 	}
 	s := orderrow.Shipment{State: event.ChangeShipped, Lines: convertLines(sent.listChanged())}
@@ -56,6 +59,48 @@ func (lg *shipmentLog) addShipment(p *intake.Parked, sent *releaseBatch, isInHis
 		s.State = event.ChangeCollected
 	}
 	lg.addReport(p, s)
+}
+
+// noteOnlyParcel keeps a shipment in the order's head. It reports false if the goods have left from several pools.
+func (lg *shipmentLog) noteOnlyParcel(p *intake.Parked, sent *releaseBatch) bool {
+	first := &sent.claims[0].parts[0]
+	for i := range sent.claims {
+		for _, part := range sent.claims[i].parts {
+			if part.Location != first.Location || part.Pool != first.Pool {
+				return false
+			}
+		}
+	}
+	lg.head.OnlyParcel = &orderrow.OnlyParcel{
+		Document: intake.TrimDocument(p.Document), Location: first.Location, Pool: first.Pool,
+	}
+	return true
+}
+
+// findGoods returns the goods of the one standing shipment to the customer that has a number. It returns nil if there
+// is no such shipment, or if it is not known where all its goods have left.
+func (lg *shipmentLog) findGoods(document string) (goods []event.ChangedLine) {
+	if lg.level < feature.Parcels {
+		return nil
+	}
+	meant := lg.listStanding(document)
+	if len(meant) != 1 {
+		return nil
+	}
+	for _, l := range meant[0].Lines {
+		if orderrow.SumParts(l.Parts) != l.Quantity {
+			return nil
+		}
+		goods = append(goods, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, Parts: l.Parts})
+	}
+	return goods
+}
+
+// listStanding returns the shipments to the customer that have a number and are not voided.
+func (lg *shipmentLog) listStanding(document string) []storedShipment {
+	return slices.DeleteFunc(lg.readShipments(lg.c, operators.RowKey(document)), func(s storedShipment) bool {
+		return s.VoidedAt != 0 || s.Store != ""
+	})
 }
 
 // awaitsSupply reports whether backordered units will follow in another shipment.
@@ -125,9 +170,7 @@ func (lg *shipmentLog) voidShipments(p *intake.Parked, voided []event.ChangedLin
 	if lg.level < feature.Parcels {
 		return
 	}
-	meant := slices.DeleteFunc(lg.readShipments(lg.c, operators.RowKey(p.Document)), func(s storedShipment) bool {
-		return s.VoidedAt != 0 || s.Store != ""
-	})
+	meant := lg.listStanding(p.Document)
 	goods := sumShipped(convertLines(voided))
 	for _, s := range slices.Backward(meant) {
 		if maps.Equal(sumShipped(s.Lines), goods) && mayHaveLeft(&s.Shipment, p.Location) {

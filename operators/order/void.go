@@ -202,12 +202,26 @@ func (vd *voider) findShipment(document string) (shipped, substituted []event.Ch
 	return shipped, substituted
 }
 
+// meansGoods reports whether a void is about all the goods of a shipment. It compares SKUs, because an edit may have
+// changed the line numbers that the void repeats.
+func meansGoods(p *intake.Parked, lines []orderrow.Line, given []event.Line, goods []event.ChangedLine) bool {
+	listed := map[string]int64{}
+	for i, l := range lines {
+		if !l.WithoutStock {
+			listed[l.SKU] += given[i].Quantity
+		}
+	}
+	shipped := convertLines(goods)
+	return (len(p.Lines) == 0 || maps.Equal(listed, sumShipped(shipped))) &&
+		(p.Location == "" || p.Location == orderrow.FindLocation(shipped))
+}
+
 // maxInferredAttempts bounds the decisions that a void reads.
 // No limit: the shipments of an order with more attempts enter its history, where a void finds them.
 const maxInferredAttempts = 64
 
-// inferShipment works out a shipment that followed the decisions. No row lists its goods, since every order
-// would pay for that. They are the void's lines, or all that has shipped, at the places that the decisions name.
+// inferShipment works out a shipment that followed the decisions. Unless the order's list of shipments has its goods,
+// they are the void's lines, or all that has shipped, at the places that the decisions name.
 func (vd *voider) inferShipment(p *intake.Parked) (shipped []event.ChangedLine, err error) {
 	at, others := vd.documentLog.LatestDocument(vd.c, intake.KindShipped, p.Document), vd.c.LogTime() > vd.head.Placed+intake.DocumentLifetime
 	vd.documents.Scan(vd.c, intake.DocumentRow(intake.KindShipped, ""), func(row string, d *intake.Document) bool {
@@ -220,6 +234,9 @@ func (vd *voider) inferShipment(p *intake.Parked) (shipped []event.ChangedLine, 
 	lines, given, err := vd.matcher.matchLines(p)
 	if err != nil {
 		return nil, err
+	}
+	if listed := vd.shipmentLog.findGoods(p.Document); listed != nil && meansGoods(p, lines, given, listed) {
+		return listed, nil
 	}
 	last := vd.head.Attempt
 	if vd.head.ReadExtras().ListsShipments { // this one has left before it did

@@ -7,7 +7,9 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 )
 
@@ -43,6 +45,53 @@ func TestReturnedUnitsKeepTheirDiscountShare(t *testing.T) {
 		s.wantRefunds(c.steps, c.refunds)
 		s.wantNet(c.steps, c.net*state.One)
 	}
+}
+
+func TestUndoneOrderLeavesNoSalesInAnyBrand(t *testing.T) {
+	const half = "place bag@100 coat@100 promo@-100; ship bag; "
+	for steps, refunds := range map[string]string{
+		half + "return bag promo@-100; cancel":                          "0.00",
+		half + "return bag promo@-100; ship; return coat":               "0.00 100.00",
+		half + "return bag promo@-100; edit bag@100 promo@-100":         "0.00",
+		half + "return promo@-100; cancel; return bag":                  "-100.00 100.00",
+		half + "edit bag@100 coat*3@100 promo@-100; cancel; return bag": "75.00",
+		"buy bag@44; edit bag@44 promo@-4; return bag; edit bag@44":     "40.00",
+	} {
+		s := openMoneyShop(t, feature.Newest, 1, true)
+		s.wantRefunds(steps, refunds)
+		s.wantNet(steps, 0)
+		sums := s.readSums()
+		for _, brand := range []string{"", "bag", "coat"} {
+			if sold, returned := sums["sales of "+brand], sums["returns of "+brand]; sold != returned {
+				t.Errorf("%s: brand %q has sold %s and refunded %s", steps, brand, sold, returned)
+			}
+		}
+	}
+}
+
+func TestDiscountThatIsReversedTwiceIsNotCancelled(t *testing.T) {
+	const steps = "buy bag@100 coat@100 promo@-100; return bag@50 promo@-50; return promo@-50"
+	s := tellSteps(t, true, steps)
+	s.wantSums(steps, moneySums{"sold": 100 * state.One, "sales": 100 * state.One, "cancelled": 0})
+}
+
+func TestImportedCancellationKeepsAReversedDiscount(t *testing.T) {
+	s := openMoneyShop(t, feature.Newest, 1, true)
+	lines := pricePots(100, -100)
+	lines[0].Quantity = 2
+	pot := event.Line{Line: 1, SKU: "pot", Quantity: 1}
+	for _, row := range []event.OrderImported{
+		{Placed: &event.OrderPlaced{Order: "P", Channel: "own_store", Currency: "CNY", Lines: lines}},
+		{Returned: &event.ReturnReceived{Order: "P", Document: "R", Location: "S1", Lines: []event.Line{pot, lines[1]}}},
+		{Cancelled: &event.OrderCancelled{Order: "P", Lines: []event.Line{pot}}},
+	} {
+		row.Order = "P"
+		if _, err := s.Rig.Tell("order.imported", &row, operatortest.Envelope{Source: operators.ImportSource}); err != nil {
+			t.Fatal(err)
+		}
+		s.tellDirective("clock +1s")
+	}
+	s.wantSums("an imported order", moneySums{"sales": 0, "returns": 0, "cancelled": 100 * state.One})
 }
 
 func TestUndoingAnEditedOrderLeavesNoSales(t *testing.T) {

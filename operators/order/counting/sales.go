@@ -93,9 +93,9 @@ func sortParts(level uint8, spread *money.Spread, parts []event.Part, sign int64
 	})
 }
 
-// CorrectShares adds an amount to what was paid for shipped goods, whose shares of the discounts have changed.
-func (k *Counter) CorrectShares(c operators.Context, amount state.Decimal) {
-	k.countSales(c, c.EventTime(), "", event.StatisticItem{Amount: amount, Discount: -amount})
+// CorrectShares adds amounts to what was paid for shipped goods, whose shares of the discounts have changed.
+func (k *Counter) CorrectShares(c operators.Context, items []event.StatisticItem) {
+	k.countSales(c, c.EventTime(), "", items...)
 }
 
 func (k *Counter) countSales(c operators.Context, at state.Time, location string, items ...event.StatisticItem) {

@@ -86,7 +86,8 @@ func (s *Spread) sumBrands(c operators.Context, products Products) *orderrow.Pro
 	sums.Brands = trade.SumBrands(c, products, func(yield func(string, state.Decimal) bool) {
 		for i := range s.lines {
 			sold := s.sold[i].Sold
-			share := s.sold[i].DiscountOf(0, sold) + s.ordered[i].DiscountOf(sold, s.lines[i].Expired)
+			expired := s.ordered[i].DiscountOf(sold, s.lines[i].Expired)
+			share := s.sold[i].DiscountOf(0, sold) + max(expired, s.stranded.findShare(i))
 			sums.Total += share
 			if share != 0 && !yield(s.lines[i].SKU, share) {
 				return

@@ -10,9 +10,10 @@ import (
 // Corrections are amounts to add to what an order has booked at the prices of its lines.
 type Corrections struct {
 	Cancelled, Failed, Shipped state.Decimal // to these totals
-	Sales                      state.Decimal // to the reports, beyond what parcels have counted
 	Spent                      state.Decimal // to what the buyer has spent
 	Number                     int64         // tells the corrections of Spent apart
+
+	Sales []event.StatisticItem // to the reports, beyond what parcels have counted
 }
 
 // TakeCorrections returns what has changed since it was last called. In an import, units count as shipped without
@@ -33,13 +34,32 @@ func (s *Spread) TakeCorrections(isImport bool) Corrections {
 	if isImport {
 		c.Shipped = before.Counted
 	}
-	c.Sales = c.Shipped - before.Counted
+	if sales := s.takeSalesCorrections(c.Shipped - before.Counted); !isImport {
+		c.Sales = sales
+	}
 	return c
+}
+
+// takeSalesCorrections divides an amount among the SKUs whose shares have changed since the reports have counted them.
+// An order without a [orderrow.Proration] does not know those SKUs.
+func (s *Spread) takeSalesCorrections(amount state.Decimal) (items []event.StatisticItem) {
+	for i := 0; i < len(s.lines) && s.unit != 0; i++ {
+		l := &s.lines[i]
+		share := s.sold[i].DiscountOf(0, l.Shipped) + s.stranded.findShare(i)
+		if added := share - l.CountedShare; added != 0 {
+			items, amount = append(items, event.StatisticItem{SKU: l.SKU, Amount: -added, Discount: added}), amount+added
+			s.editLine(i, func(l *orderrow.Line) { l.CountedShare = share })
+		}
+	}
+	if amount != 0 {
+		items = append(items, event.StatisticItem{Amount: amount, Discount: -amount})
+	}
+	return items
 }
 
 // CorrectWorth returns what to add to the prices of the sold or shipped units of all lines, to get what was paid for them.
 func (s *Spread) CorrectWorth(count func(*orderrow.Line) int64) state.Decimal {
-	correction := s.sumBooked(count)
+	correction := s.sumBooked(count) - s.stranded.sum
 	for i := range s.lines {
 		correction -= s.sold[i].DiscountOf(0, count(&s.lines[i]))
 	}
@@ -56,6 +76,8 @@ func (s *Spread) CountParcel(line, units, sign int64) (correction state.Decimal)
 	discount := s.sold[at].DiscountOf(min(l.Shipped, after), units)
 	if isDiscount(l) {
 		discount = event.Amount(l.UnitPrice, units, l.Decimals)
+	} else if s.unit != 0 && discount != 0 {
+		s.editLine(at, func(l *orderrow.Line) { l.CountedShare += state.Decimal(sign) * discount })
 	}
 	correction = -state.Decimal(sign) * discount
 	s.row.Counted += correction

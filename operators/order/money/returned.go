@@ -11,14 +11,88 @@ import (
 // A refund is final, so returned units keep the discount share that they had when they came back. Otherwise a later
 // edit or cancellation would change their sale but not their refund, and the difference would stay in net sales.
 
-// noteReturnedShares follows [Spread.payBack]. It updates copies of the returned lines, which the caller stores.
-func (s *Spread) noteReturnedShares(lines []orderrow.Line) {
+// noteReturnedShares follows [trade.Basket.AssignReversed]. It updates copies of the returned lines, which the caller
+// stores, and stores the other lines itself.
+func (s *Spread) noteReturnedShares(lines []orderrow.Line, refund []trade.RefundLine) {
 	if s.unit == 0 {
 		return
 	}
+	reversed := map[int64]state.Decimal{} // by line
+	for i := range refund {
+		if l := &refund[i]; l.IsShare() {
+			reversed[s.lines[l.FindItem()].Line] -= l.Amount
+		}
+	}
+	addReversed := func(l *orderrow.Line) {
+		item := &s.sold[s.positions[l.Line]]
+		kept := item.DiscountOf(item.Returned, item.Sold-item.Returned)
+		l.ReversedShare = max(l.ReversedShare, min(kept, l.ReversedShare+reversed[l.Line]))
+		delete(reversed, l.Line)
+	}
 	for i := range lines {
-		item := &s.sold[s.positions[lines[i].Line]]
-		lines[i].ReturnedShare = item.DiscountOf(0, item.Returned)
+		l, item := &lines[i], &s.sold[s.positions[lines[i].Line]]
+		added := item.DiscountOf(0, item.Returned) - l.ReturnedShare
+		l.ReturnedShare += added
+		l.ReversedShare = max(0, l.ReversedShare-added)
+		addReversed(l)
+	}
+	for i := range s.lines {
+		if reversed[s.lines[i].Line] != 0 {
+			s.editLine(i, addReversed)
+		}
+	}
+}
+
+// stranded is discount that a return has reversed for units which have since been cancelled, removed or lost. It has
+// lowered a refund, so it must lower the sales too, and does not lapse with those units.
+type stranded struct {
+	sum    state.Decimal
+	shares []state.Decimal // by line; nil if there is none
+}
+
+func (st *stranded) findShare(line int) state.Decimal {
+	if st.shares == nil {
+		return 0
+	}
+	return st.shares[line]
+}
+
+// keepReversedDiscounts finds the stranded discount.
+func (s *Spread) keepReversedDiscounts() {
+	if s.unit == 0 || s.row.Reclaimed == nil {
+		return
+	}
+	sold, _ := s.sold.SumShares()
+	excess := s.row.Reclaimed.Taken + s.row.Reclaimed.Priced - sold
+	if excess <= 0 {
+		return
+	}
+	lost := make([]state.Decimal, len(s.lines))
+	for i := range s.lines {
+		item := &s.sold[i]
+		lost[i] = max(0, s.lines[i].ReversedShare-item.DiscountOf(item.Returned, item.Sold-item.Returned))
+		s.stranded.sum += lost[i]
+	}
+	s.stranded.sum = min(s.stranded.sum, excess) // an edit may have moved those shares to other units
+	s.stranded.shares = trade.DivideInUnits(s.stranded.sum, lost, s.unit)
+	for i, share := range s.stranded.shares { // it has lapsed in the state that the line's lost units have
+		l, item := &s.lines[i], &s.ordered[i]
+		expired := min(share, s.expired, item.DiscountOf(item.Sold, l.Expired))
+		failed := min(share-expired, s.failed, item.DiscountOf(item.Sold+l.Expired, l.Failed))
+		s.expired, s.failed = s.expired-expired, s.failed-failed
+		s.addLapsed(expired + failed - share)
+	}
+}
+
+// StrandedOf returns the discount that a line has although its units were never sold.
+func (s *Spread) StrandedOf(line int64) state.Decimal { return s.stranded.findShare(s.positions[line]) }
+
+// addLapsed changes the cancelled discount. It falls below 0 only if the failed and expired discounts are used up too.
+func (s *Spread) addLapsed(amount state.Decimal) {
+	s.cancelled += amount
+	for _, other := range []*state.Decimal{&s.failed, &s.expired} {
+		taken := min(*other, max(0, -s.cancelled))
+		s.cancelled, *other = s.cancelled+taken, *other-taken
 	}
 }
 
@@ -39,29 +113,30 @@ func (s *Spread) keepReturnedShares() {
 		return
 	}
 	sold := slices.Clone(s.sold)
-	shares, prices := make([]state.Decimal, len(sold)), make([]state.Decimal, len(sold)) // of the unreturned units
-	var rest state.Decimal
+	var goods []int
 	for i := range sold {
-		item := &sold[i]
-		if !item.IsSold() {
-			continue
+		if sold[i].IsSold() {
+			goods = append(goods, i)
 		}
+	}
+	var shares, prices []state.Decimal // of the unreturned units
+	var rest state.Decimal
+	for _, i := range sold.SortForRounding(goods) {
+		item := &sold[i]
 		rest += item.DiscountOf(0, item.Sold) - s.lines[i].ReturnedShare
-		shares[i] = max(0, item.DiscountOf(item.Returned, item.Sold-item.Returned))
+		shares = append(shares, max(0, item.DiscountOf(item.Returned, item.Sold-item.Returned)))
 		item.Quantity = item.Sold
-		prices[i] = item.PriceOf(item.Returned, item.Sold-item.Returned)
+		prices = append(prices, item.PriceOf(item.Returned, item.Sold-item.Returned))
 	}
 	shares = divideWithin(max(0, rest), shares, prices, s.unit)
-	for i := range sold {
-		if item := &sold[i]; item.IsSold() {
-			item.Fixed, item.FixedPaid = item.Returned, item.PriceOf(0, item.Returned)-s.lines[i].ReturnedShare
-			item.Paid = item.FixedPaid + prices[i] - shares[i]
-			rest -= shares[i]
-		}
+	for k, i := range goods {
+		item := &sold[i]
+		item.Fixed, item.FixedPaid = item.Returned, item.PriceOf(0, item.Returned)-s.lines[i].ReturnedShare
+		item.Paid = item.FixedPaid + prices[k] - shares[k]
+		rest -= shares[k]
 	}
 	s.sold = sold
-	cancelled := max(rest, -s.cancelled)
-	s.cancelled, s.failed = s.cancelled+cancelled, max(0, s.failed+rest-cancelled)
+	s.addLapsed(rest)
 }
 
 // divideWithin prorates as much of an amount as the prices allow. It fills the earlier shares first, then the other

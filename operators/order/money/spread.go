@@ -14,6 +14,7 @@ import (
 
 // Spread is where an order's discounts are, as its lines stood when it was loaded.
 type Spread struct {
+	rows      *orderrow.Rows
 	head      *orderrow.Head
 	lines     []orderrow.Line // as a receipt would list them
 	positions map[int64]int   // by line number
@@ -23,6 +24,8 @@ type Spread struct {
 
 	row               orderrow.Discounts // a copy; see [Spread.storeRow]
 	cancelled, failed state.Decimal      // the discounts that have lapsed with such units
+	expired           state.Decimal
+	stranded          stranded
 }
 
 // Load returns nil for an order that has never had both goods and a discount.
@@ -36,8 +39,13 @@ func Load(level uint8, rows *orderrow.Rows) *Spread {
 	if x.Discounts == nil && !(slices.ContainsFunc(lines, isDiscount) && slices.ContainsFunc(lines, isGoods)) {
 		return nil
 	}
-	s := &Spread{head: rows.Head, positions: make(map[int64]int, len(lines))}
-	slices.SortStableFunc(lines, func(a, b *orderrow.Line) int { return cmp.Compare(a.DescribeSent().Line, b.DescribeSent().Line) })
+	s := &Spread{rows: rows, head: rows.Head, positions: make(map[int64]int, len(lines))}
+	slices.SortStableFunc(lines, func(a, b *orderrow.Line) int {
+		if x.Proration == nil {
+			return cmp.Compare(a.DescribeSent().Line, b.DescribeSent().Line)
+		}
+		return cmp.Compare(a.FindSenderNumber(), b.FindSenderNumber())
+	})
 	for i, l := range lines {
 		s.lines, s.ordered = append(s.lines, *l), append(s.ordered, newItem(l))
 		s.positions[l.Line] = i
@@ -54,6 +62,7 @@ func Load(level uint8, rows *orderrow.Rows) *Spread {
 	s.ordered.SpreadDiscounts()
 	s.spreadRest(s.deductLapsed())
 	s.keepReturnedShares()
+	s.keepReversedDiscounts()
 	return s
 }
 
@@ -75,7 +84,7 @@ func isDiscount(l *orderrow.Line) bool { return l.UnitPrice < 0 }
 // newItem leaves out the units that a substitute has replaced, so that it takes over their part of the discounts.
 func newItem(l *orderrow.Line) trade.Item {
 	line := event.Line{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity - l.Substituted, UnitPrice: l.UnitPrice, Decimals: l.Decimals}
-	item := trade.Item{Line: line, Sold: l.CountSold(), Returned: l.Returned}
+	item := trade.Item{Line: line, Sold: l.CountSold(), Returned: l.Returned, SentAs: l.SentAs}
 	if l.Bundle != nil {
 		item.Bundle, item.BundleLine = l.Bundle.SKU, l.Bundle.Line
 	}
@@ -100,7 +109,8 @@ func (s *Spread) deductLapsed() (rest state.Decimal) {
 	s.cancelled = min(rest, max(cancelled-s.row.Waived, named-s.row.Kept))
 	rest -= s.cancelled
 	s.failed = min(rest, max(failed, s.sumBooked(countFailed)))
-	return max(0, rest-s.failed-expired)
+	s.expired = min(rest-s.failed, expired)
+	return rest - s.failed - s.expired
 }
 
 // spreadRest gives the sold units the discounts that are left. These are their own shares, unless a cancellation
@@ -149,6 +159,13 @@ func (s *Spread) storeRow() {
 	if s.head.ReadExtras().Discounts != nil || s.row != (orderrow.Discounts{}) {
 		s.head.EditExtras().Discounts = new(s.row)
 	}
+}
+
+// editLine changes the stored line at a position. The spread's own copy stays as it was loaded.
+func (s *Spread) editLine(at int, edit func(*orderrow.Line)) {
+	l, _ := s.rows.ReadLine(s.lines[at].Line)
+	edit(&l)
+	s.rows.SetLine(&l)
 }
 
 // DiscountOf returns the share of a line's first sold units in the discounts.

@@ -34,6 +34,16 @@ type Head struct {
 	Event       uint64             `v:"event" since:"feature.OrderEdits"`  // hash of that event's id
 
 	Extras *Extras `v:"extras" since:"feature.OrderOptions" rare:"true"`
+
+	OnlyParcel *OnlyParcel `v:"only_parcel" since:"feature.Parcels" rare:"true"`
+}
+
+// OnlyParcel is the shipment of an order that has left as decided, from one stock pool. The order's lines tell the rest.
+// It costs less than a row of its own, and outlasts the order's decision and document numbers.
+type OnlyParcel struct {
+	Document string `v:"document"`
+	Location string `v:"location"`
+	Pool     string `v:"pool"`
 }
 
 var noExtras Extras

@@ -29,8 +29,11 @@ func (s *Small) maxBytes() int {
 		l := &s.Lines[i]
 		n += len(l.SKU)
 		if l.WithoutStock || l.Excess != 0 || l.Substituted != 0 || l.Replaces != "" || l.SupplyDue != 0 ||
-			l.MostFailed|l.SentAs|int64(l.ReturnedShare) != 0 {
+			l.MostFailed|l.SentAs != 0 {
 			n += partBytes(l.Replaces, "")
+		}
+		if l.ReturnedShare|l.CountedShare|l.ReversedShare != 0 {
+			n += partBytes("", "")
 		}
 		if l.Bundle != nil {
 			n += partBytes(l.Bundle.SKU, "")
@@ -85,6 +88,9 @@ func (h *Head) MostBytes() int {
 	n := fields + len(h.Phase) + len(h.Channel) + len(h.Location) + len(h.Staff) + len(h.Currency) + len(h.Request) + len(h.Source)
 	if h.Destination != nil {
 		n += len(h.Destination.Region)
+	}
+	if p := h.OnlyParcel; p != nil {
+		n += len(p.Document) + partBytes(p.Location, p.Pool)
 	}
 	if x := h.Extras; x != nil {
 		n += fields + 2*len(x.Store) + len(x.Service) + len(x.Reservation) + len(x.Owner) + len(x.Preferred) + len(x.LocationGroup)

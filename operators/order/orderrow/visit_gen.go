@@ -223,8 +223,11 @@ func (x *Head) Visit(v state.Visitor) {
 		if e.Level() >= feature.OrderEdits {
 			e.End(e.Fields(2).String(x.Source).Uint(x.Event))
 		}
-		if e.Level() >= feature.OrderOptions && (x.Extras != nil) {
+		if e.Level() >= feature.OrderOptions && (x.Extras != nil || x.OnlyParcel != nil) {
 			e.End(e.Fields(1).Optional(e, x.Extras != nil, x.Extras))
+		}
+		if e.Level() >= feature.Parcels && (x.OnlyParcel != nil) {
+			e.End(e.Fields(1).Optional(e, x.OnlyParcel != nil, x.OnlyParcel))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String((*string)(&x.Phase)).String(&x.Channel).String(&x.Location).String(&x.Staff).String(&x.Currency)
@@ -239,14 +242,20 @@ func (x *Head) Visit(v state.Visitor) {
 		if d.Level() >= feature.OrderOptions && d.VisitsRare(false) {
 			state.VisitOptional(v, "extras", &x.Extras)
 		}
+		if d.Level() >= feature.Parcels && d.VisitsRare(false) {
+			state.VisitOptional(v, "only_parcel", &x.OnlyParcel)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(150+len(x.Phase)+len(x.Channel)+len(x.Location)+len(x.Staff)+len(x.Currency)+len(x.Request)).AddStruct(x.Destination != nil, x.Destination).
 			AddStruct(x.Small != nil, x.Small)
 		if b.Level() >= feature.OrderEdits {
 			b.Add(14 + len(x.Source))
 		}
-		if b.Level() >= feature.OrderOptions && (x.Extras != nil) {
+		if b.Level() >= feature.OrderOptions && (x.Extras != nil || x.OnlyParcel != nil) {
 			b.Add(5).AddStruct(x.Extras != nil, x.Extras)
+		}
+		if b.Level() >= feature.Parcels && (x.OnlyParcel != nil) {
+			b.Add(5).AddStruct(x.OnlyParcel != nil, x.OnlyParcel)
 		}
 	} else {
 		v.String("state", (*string)(&x.Phase))
@@ -275,9 +284,26 @@ func (x *Head) Visit(v state.Visitor) {
 			v.String("source", &x.Source)
 			v.Uint("event", &x.Event)
 		}
-		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Extras != nil) {
+		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Extras != nil || x.OnlyParcel != nil) {
 			state.VisitOptional(v, "extras", &x.Extras)
 		}
+		if v.Level() >= feature.Parcels && state.VisitsRare(v, x.OnlyParcel != nil) {
+			state.VisitOptional(v, "only_parcel", &x.OnlyParcel)
+		}
+	}
+}
+
+func (x *OnlyParcel) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Document).String(x.Location).String(x.Pool))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Document).String(&x.Location).String(&x.Pool)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15 + len(x.Document) + len(x.Location) + len(x.Pool))
+	} else {
+		v.String("document", &x.Document)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
 	}
 }
 
@@ -311,20 +337,20 @@ func (x *Line) Visit(v state.Visitor) {
 		if e.Level() >= feature.Decimals {
 			e.End(e.Fields(1).Int(x.Decimals))
 		}
-		if e.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
+		if e.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
 			e.End(e.Fields(6).Bool(x.WithoutStock).Int(x.Unshipped).Optional(e, x.Bundle != nil, x.Bundle).Int(x.Excess).Int(x.Substituted).String(x.Replaces))
 		}
-		if e.Level() >= feature.Deadlines && (x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
+		if e.Level() >= feature.Deadlines && (x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
 			e.End(e.Fields(1).Int(int64(x.SupplyDue)))
 		}
-		if e.Level() >= feature.TradeJournal && (x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
+		if e.Level() >= feature.TradeJournal && (x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
 			e.End(e.Fields(1).Int(x.MostFailed))
 		}
-		if e.Level() >= feature.LineIdentity && (x.SentAs != 0 || x.ReturnedShare != 0) {
+		if e.Level() >= feature.LineIdentity && (x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
 			e.End(e.Fields(1).Int(x.SentAs))
 		}
-		if e.Level() >= feature.MinorUnits && (x.ReturnedShare != 0) {
-			e.End(e.Fields(1).Int(int64(x.ReturnedShare)))
+		if e.Level() >= feature.MinorUnits && (x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
+			e.End(e.Fields(3).Int(int64(x.ReturnedShare)).Int(int64(x.CountedShare)).Int(int64(x.ReversedShare)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(12).Int(&x.Line).String(&x.SKU).Int(&x.Quantity).Int((*int64)(&x.UnitPrice)).Int(&x.Waiting).Int(&x.Backordered).Int(&x.Failed).Int(&x.Cancelled).
@@ -349,7 +375,7 @@ func (x *Line) Visit(v state.Visitor) {
 			d.Fields(1).Int(&x.SentAs)
 		}
 		if d.Level() >= feature.MinorUnits && d.VisitsRare(false) {
-			d.Fields(1).Int((*int64)(&x.ReturnedShare))
+			d.Fields(3).Int((*int64)(&x.ReturnedShare)).Int((*int64)(&x.CountedShare)).Int((*int64)(&x.ReversedShare))
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(114+len(x.SKU)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }).
@@ -357,20 +383,20 @@ func (x *Line) Visit(v state.Visitor) {
 		if b.Level() >= feature.Decimals {
 			b.Add(9)
 		}
-		if b.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
+		if b.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
 			b.Add(38+len(x.Replaces)).AddStruct(x.Bundle != nil, x.Bundle)
 		}
-		if b.Level() >= feature.Deadlines && (x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
+		if b.Level() >= feature.Deadlines && (x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.TradeJournal && (x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
+		if b.Level() >= feature.TradeJournal && (x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.LineIdentity && (x.SentAs != 0 || x.ReturnedShare != 0) {
+		if b.Level() >= feature.LineIdentity && (x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.MinorUnits && (x.ReturnedShare != 0) {
-			b.Add(9)
+		if b.Level() >= feature.MinorUnits && (x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
+			b.Add(27)
 		}
 	} else {
 		v.Int("line", &x.Line)
@@ -390,7 +416,7 @@ func (x *Line) Visit(v state.Visitor) {
 		if v.Level() >= feature.Decimals {
 			v.Int("decimals", &x.Decimals)
 		}
-		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
+		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
 			v.Bool("without_stock", &x.WithoutStock)
 			v.Int("unshipped", &x.Unshipped)
 			state.VisitOptional(v, "bundle", &x.Bundle)
@@ -398,17 +424,19 @@ func (x *Line) Visit(v state.Visitor) {
 			v.Int("substituted", &x.Substituted)
 			v.String("replaces", &x.Replaces)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
 			v.Time("supply_due", &x.SupplyDue)
 		}
-		if v.Level() >= feature.TradeJournal && state.VisitsRare(v, x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0) {
+		if v.Level() >= feature.TradeJournal && state.VisitsRare(v, x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
 			v.Int("most_failed", &x.MostFailed)
 		}
-		if v.Level() >= feature.LineIdentity && state.VisitsRare(v, x.SentAs != 0 || x.ReturnedShare != 0) {
+		if v.Level() >= feature.LineIdentity && state.VisitsRare(v, x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
 			v.Int("sent_as", &x.SentAs)
 		}
-		if v.Level() >= feature.MinorUnits && state.VisitsRare(v, x.ReturnedShare != 0) {
+		if v.Level() >= feature.MinorUnits && state.VisitsRare(v, x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
 			v.Decimal("returned_share", &x.ReturnedShare)
+			v.Decimal("counted_share", &x.CountedShare)
+			v.Decimal("reversed_share", &x.ReversedShare)
 		}
 	}
 }

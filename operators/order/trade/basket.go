@@ -22,6 +22,7 @@ type Item struct {
 	Paid     state.Decimal // for all of Quantity; below 0 if the discounts exceed the whole purchase
 
 	BundleLine int64 // the line number of its bundle
+	SentAs     int64 // its number or its bundle's in the newest version of an order, if that differs
 	// Unit is the minor unit in which discounts are prorated. It is the same for all items of a basket. It is 0 for a
 	// purchase that was booked in millionths, below feature.MinorUnits.
 	Unit state.Decimal
@@ -88,9 +89,8 @@ func (b Basket) sumPaid(lines []int) (paid state.Decimal) {
 
 // deductFrom lowers what was paid for some lines in proportion.
 func (b Basket) deductFrom(lines []int, discount state.Decimal) {
-	if b.findUnit() != 0 { // the sequence decides which line gets an odd cent, so orders and receipts use the same
-		lines = slices.Clone(lines)
-		slices.SortStableFunc(lines, func(x, y int) int { return cmp.Compare(b[x].findSentLine(), b[y].findSentLine()) })
+	if b.findUnit() != 0 {
+		lines = b.SortForRounding(slices.Clone(lines))
 	}
 	weights := make([]state.Decimal, len(lines))
 	for k, i := range lines {
@@ -99,6 +99,16 @@ func (b Basket) deductFrom(lines []int, discount state.Decimal) {
 	for k, share := range DivideInUnits(discount, weights, b.findUnit()) {
 		b[lines[k]].Paid -= share
 	}
+}
+
+// SortForRounding sorts positions of items. The sequence decides which line gets an odd cent, so it must be the same
+// for a receipt, an order and an edit. An edit may number a bundle's components in any way.
+func (b Basket) SortForRounding(positions []int) []int {
+	slices.SortStableFunc(positions, func(x, y int) int {
+		return cmp.Or(cmp.Compare(b[x].findSentLine(), b[y].findSentLine()),
+			cmp.Compare(b[x].SKU, b[y].SKU), cmp.Compare(b[x].UnitPrice, b[y].UnitPrice))
+	})
+	return positions
 }
 
 // SumDiscounts returns what the discount lines give, as a positive amount.
@@ -147,7 +157,7 @@ func (l *Item) sumWithFixed(units int64) state.Decimal {
 }
 
 // findSentLine returns the number of the line that the sender knows.
-func (l *Item) findSentLine() int64 { return cmp.Or(l.BundleLine, l.Line.Line) }
+func (l *Item) findSentLine() int64 { return cmp.Or(l.SentAs, l.BundleLine, l.Line.Line) }
 
 func (b Basket) findUnit() state.Decimal {
 	if len(b) == 0 {

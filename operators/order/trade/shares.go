@@ -95,6 +95,9 @@ const firstShareLine = -event.MaxLine - 1
 // IsShare reports whether [Basket.AssignReversed] has added the line, which the return itself does not have.
 func (l GoodsLine) IsShare() bool { return l.Line <= firstShareLine }
 
+// FindItem returns the position in the basket of the kept goods that such a line is for.
+func (l GoodsLine) FindItem() int { return int(firstShareLine - l.Line) }
+
 // AssignReversed follows [Basket.PayBack]. It moves the discount that a return's discount lines reverse to the goods
 // that had it: first to the returned goods, then to the goods that the buyer keeps. For each line of kept goods, it
 // appends a line without units. The sum of the return does not change.
