@@ -58,7 +58,8 @@ func TestSimulatedClusters(t *testing.T) {
 	}{
 		{"shop", 5, 40, runShop, []string{"leader crashed", "move done", shownAsSame, "same: allocation.decided", "changed", leanAllocation, leanActions}},
 		{"outage", 0, 8, simload.CompareOutage, []string{"cluster down", "same: action.offered", "changed", leanAllocation, leanActions}},
-		{"bad day", 0, 6, badday.Run, []string{"node crashed", "move done", "same: allocation.released", "changed", leanAllocation, leanActions}},
+		{"bad day", 0, 6, func(cfg sim.Config) (*sim.Report, error) { return badday.Run(cfg, 0) },
+			[]string{"node crashed", "move done", "same: allocation.released", "changed", leanAllocation, leanActions}},
 		{"coupons", 0, 8, func(cfg sim.Config) (*sim.Report, error) { return simload.RunCoupons(cfg, 60) }, []string{"move done"}},
 		{"replay clock", 1, 8, func(cfg sim.Config) (*sim.Report, error) {
 			cfg.Groups, cfg.Clock = 1, core.ClockReplay

@@ -17,19 +17,22 @@ import (
 const usualSeeds = 9
 
 var (
-	first = flag.Uint64("first", 1, "the first seed")
-	seeds = flag.Uint64("seeds", usualSeeds, "the number of seeds")
-	trace = flag.Bool("steps", false, "print the trace of the simulator")
+	first    = flag.Uint64("first", 1, "the first seed")
+	seeds    = flag.Uint64("seeds", usualSeeds, "the number of seeds")
+	changing = flag.Int("changing", 20, "the number of changing orders per day")
+	trace    = flag.Bool("steps", false, "print the trace of the simulator")
 )
 
 // runDay lets the seeds take turns with 1, 2 and 4 groups.
 func runDay(seed uint64) (*sim.Report, error) {
 	cfg := sim.Config{Seed: seed, Groups: []int{4, 1, 2}[seed%3], Replicas: 2, SkipReapplying: seed%10 != 1,
-		ReplayCommand: fmt.Sprintf("ANABRANCH_TIER=ci go test ./internal/testing/simload/badday -first %d -seeds 1", seed)}
+		ReplayCommand: fmt.Sprintf(
+			"ANABRANCH_TIER=ci go test ./internal/testing/simload/badday -first %d -seeds 1 -changing %d",
+			seed, *changing)}
 	if *trace {
 		cfg.Trace = os.Stdout
 	}
-	return badday.Run(cfg)
+	return badday.Run(cfg, *changing)
 }
 
 func listPaths() []string {
@@ -52,6 +55,16 @@ func listPaths() []string {
 			paths = append(paths, prefix+name)
 		}
 	}
+	for _, name := range []string{"edit", "bundle", "repeated SKU", "discount", "void", "moved", "ship to store",
+		"return", "rejected", "cancellation", "line removed", "lines renumbered", "edit after a return",
+		"shipped share corrected",
+		"damaged return", "return before its shipment", "parcel to the store voided",
+		"discount returned before a cancellation"} {
+		paths = append(paths, "changing: "+name)
+	}
+	if *seeds*uint64(*changing) >= 2000 { // about one order in a hundred has this
+		paths = append(paths, "changing: bundle regrouped")
+	}
 	return paths
 }
 
@@ -66,6 +79,14 @@ func TestBadDay(t *testing.T) {
 	t.Log(total.String())
 	if *first != 1 || *seeds < usualSeeds {
 		return
+	}
+	orders := int64(*seeds) * int64(*changing)
+	for name, percent := range map[string]int64{
+		"changing orders": 100, "changing: undone": 65, "changing: moved": 40, "changing: all features": 15,
+	} {
+		if total.Counts[name]*100 < orders*percent {
+			t.Errorf("%s = %d; want at least %d %% of %d", name, total.Counts[name], percent, orders)
+		}
 	}
 	for _, path := range listPaths() {
 		if total.Counts[path] == 0 {

@@ -2,6 +2,7 @@ package badday
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -14,6 +15,7 @@ import (
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/statistics"
+	"anabranch.dev/operators/statistics/journal"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail/check"
 	"anabranch.dev/topology/retail/credits"
@@ -29,6 +31,9 @@ func (s *shop) check(f *sim.Final) []error {
 		s.checkUnlisted(o)
 		s.checkStopped(o)
 		s.ledger.closeOrder(o)
+	}
+	for _, number := range slices.Sorted(maps.Keys(s.changing)) {
+		s.checkChangingOrder(s.changing[number])
 	}
 	for at, units := range s.shelves {
 		s.ledger.add(at.nameAccount(), units, 0)
@@ -58,8 +63,13 @@ func narrow(wide state.WideDecimal) state.Decimal {
 // sumRows adds the stock, and the daily sums that reports show.
 func (s *shop) sumRows(f *sim.Final, books ledger) {
 	addShelf := func(sku string, row *inventory.Shelf) {
-		books.add(shelf{sku, row.Location}.nameAccount(), row.OnHand-row.Found, 0)
-		books.add("stock in transit", row.InTransit, 0)
+		account := shelf{sku, row.Location}.nameAccount()
+		books.add(account, row.OnHand-row.Found, 0)
+		books.add("incoming "+account, row.InTransit, 0)
+		books.add("reserved "+account, row.Marks.Reserved, 0)
+		if slices.Contains(clothes, sku) { // they never sell out
+			books.add("missing "+account, row.Found, 0)
+		}
 	}
 	for shard := range state.Shard(f.Config.Shards) {
 		err := f.Groups[f.GroupOf(shard)].View.Rows(shard, func(id state.CellID, _ *state.Table, _ string, v state.Visitable) bool {
@@ -71,6 +81,7 @@ func (s *shop) sumRows(f *sim.Final, books ledger) {
 					addShelf(id.Key, one)
 				}
 			default:
+				s.sumNetSales(v, books)
 				for _, day := range statistics.ListSums(v) {
 					books.add(nameReportRow(day.Statistic.Subject, day.Brand, day.Statistic.Location, day.Statistic.Origin), day.Count, narrow(day.Amount))
 				}
@@ -79,6 +90,26 @@ func (s *shop) sumRows(f *sim.Final, books ledger) {
 		})
 		if err != nil {
 			s.failf("read shard %d: %w", shard, err)
+		}
+	}
+}
+
+// sumNetSales adds what a page of the sales report has for the changing orders.
+func (s *shop) sumNetSales(row state.Visitable, books ledger) {
+	page, isPage := row.(*journal.Page)
+	if !isPage {
+		return
+	}
+	r := journal.NewReader(journal.AllTexts)
+	for r.Reset(string(page.Packed)); r.NextEntry(); {
+		if r.Entry.Kind.IsAboutFulfilment() || !strings.HasPrefix(r.Entry.Origin, changingOrigin) {
+			continue
+		}
+		for _, l := range r.ReadLines() {
+			if r.Entry.Kind == journal.Returned {
+				l.Units, l.Amount = -l.Units, -l.Amount
+			}
+			books.add(nameNetSales(l.SKU, r.Entry.Origin), l.Units, l.Amount)
 		}
 	}
 }
@@ -105,11 +136,15 @@ func (s *shop) sumRecords(f *sim.Final, books ledger) {
 
 // checkDeadLetter allows only the refusals of what moves no goods and no money, and may have crossed a change of its order.
 func (s *shop) checkDeadLetter(e *operators.DeadLetter) {
-	o := s.byNumber[e.Key]
+	o, changing := s.byNumber[e.Key], s.changing[e.Key]
+	isHarmless := slices.Contains([]string{"intervention_refused", "nothing_reserved", "reject_exceeds"}, e.Code)
 	switch {
+	case changing != nil && isHarmless:
+	case changing != nil:
+		s.failf("%s of %s is refused with %s: %v%s", e.Type, e.Key, e.Code, e.Fields, changing.story)
 	case o == nil:
 		s.failf("%s of %s is refused with %s: %v", e.Type, e.Key, e.Code, e.Fields)
-	case !o.wasMoved || !slices.Contains([]string{"intervention_refused", "nothing_reserved", "reject_exceeds"}, e.Code):
+	case !o.wasMoved || !isHarmless:
 		s.failf("%s of %s is refused with %s: %v%s", e.Type, e.Key, e.Code, e.Fields, o.story)
 	}
 }
@@ -125,11 +160,18 @@ func (s *shop) sumAnswers(f *sim.Final, books ledger) {
 	for _, c := range query[credit.AccountAnswer](s, f, credits.StageAccount, "account", allSales, &credit.AccountQuestion{}).Credit {
 		books.add(accountCredit+allSales, 0, narrow(c.Amount))
 	}
+	var names []string
 	for n := range buyers {
-		key := event.IdentifierKey(identify(nameBuyer(n))[0])
+		names = append(names, nameBuyer(n))
+	}
+	for _, number := range slices.Sorted(maps.Keys(s.changing)) {
+		names = append(names, s.changing[number].buyer)
+	}
+	for _, buyer := range names {
+		key := event.IdentifierKey(identify(buyer)[0])
 		home := query[identity.Status](s, f, customers.StageIdentifier, "place", key, &operators.NoQuestion{}).Home
 		view := query[customer.View](s, f, customers.StageCustomer, "customer", home, &customer.Question{Identifier: key})
-		books.add(accountSpending+nameBuyer(n), 0, view.Profile.Value.Terms.Behaviour)
+		books.add(accountSpending+buyer, 0, view.Profile.Value.Terms.Behaviour)
 	}
 }
 
@@ -150,12 +192,18 @@ func (s *shop) compareBooks(books ledger) {
 	}
 }
 
+var changingNumber = regexp.MustCompile(`changing-\d+`)
+
 // tellOrders returns the stories of the orders behind a sale's or a buyer's account.
 func (s *shop) tellOrders(account string) (stories string) {
 	for _, o := range s.orders {
 		if account == accountCredit+o.sale || account == accountSpending+o.buyer {
 			stories += o.story
 		}
+	}
+	if o := s.changing[changingNumber.FindString(account)]; o != nil && !o.isStoryPrinted {
+		o.isStoryPrinted = true
+		stories += o.story
 	}
 	return stories
 }

@@ -4,5 +4,7 @@
 // from the reference pages, and must never call the operators' own. Otherwise a fault would be on both sides of a comparison.
 //
 // Start at [Run]. Those who act are in customers.go, stores.go and person.go, and orders.go follows what they are told.
+// The files changing*.go have the orders that combine edits, bundles, discounts, voids and returns.
+// basket.go prices them.
 // The files check_*.go judge the run.
 package badday

@@ -118,7 +118,11 @@ func (s *shop) readRecords() {
 		s.read++
 		switch e := rec.Payload.Value.(type) {
 		case *event.AllocationDecided, *event.AllocationReleased, *event.OrderChanged:
-			s.followOrder(s.byNumber[rec.Key], rec)
+			if o := s.changing[rec.Key]; o != nil {
+				s.followChangingOrder(o, rec)
+			} else {
+				s.followOrder(s.byNumber[rec.Key], rec)
+			}
 		case *event.StockAlert:
 			if o := s.byNumber[e.Document]; o != nil && strings.HasSuffix(e.Kind, "_overdue") {
 				s.noteStory(&o.purchase, e.Kind, e.Location)

@@ -17,8 +17,9 @@ func TestPlantedBugsOfABadDay(t *testing.T) {
 	symptoms := map[string][]string{
 		"deadline: a location that has picked is not watched": {"passes its promise unseen", "is not listed as", "is not sourced again"},
 		"deadline: a miss outlasts its task":                  {"is listed as"},
-		"money: a refund ignores the discount":                {"total returned is", "report of returns", "credit of sales is", "spending of"},
-		"coupon: one lost line gives the coupon back":         {"is spent: false", "the campaign has"},
+		"money: a refund ignores the discount": {"total returned is", "report of returns", "credit of sales is", "spending of",
+			"net sales of"},
+		"coupon: one lost line gives the coupon back": {"is spent: false", "the campaign has"},
 	}
 	for _, bug := range planted.BadDayBugs {
 		t.Run(bug, func(t *testing.T) {

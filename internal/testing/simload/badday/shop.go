@@ -32,6 +32,8 @@ type shop struct {
 	list      operators.List // of orders
 	deadlines event.DeadlinesPolicy
 
+	changingPerDay int
+
 	rand       *rand.Rand
 	emit       func(sim.Input)
 	start, now state.Time
@@ -45,6 +47,7 @@ type shop struct {
 	shelves   map[shelf]int64
 	orders    []*order
 	byNumber  map[string]*order
+	changing  map[string]*changingOrder // by number
 	ledger    ledger
 	credited  map[string]bool // sales that the cluster is known to have
 	coupons   couponBook
@@ -63,14 +66,16 @@ type appointment struct {
 type shelf struct{ sku, location string }
 
 // Run simulates one day. The seed chooses the policy, and every fourth has an outage of the whole cluster.
-func Run(cfg sim.Config) (*sim.Report, error) {
+// changingOrders is the number of changing orders (changing.go) beside the usual orders.
+func Run(cfg sim.Config, changingOrders int) (*sim.Report, error) {
 	plan, err := retail.Plan()
 	if err != nil {
 		return nil, err
 	}
 	s := &shop{plan: plan, list: findOrderList(plan), deadlines: choosePolicy(cfg.Seed), locations: map[string]event.Location{}, closedAt: map[string]state.Time{},
 		shelves: map[shelf]int64{}, byNumber: map[string]*order{}, ledger: ledger{}, credited: map[string]bool{},
-		alerts: map[string]int64{}, counts: map[string]int64{}}
+		alerts: map[string]int64{}, counts: map[string]int64{},
+		changing: map[string]*changingOrder{}, changingPerDay: changingOrders}
 	cfg.Shards, cfg.Warmup, cfg.Spacing, cfg.Lateness, cfg.RealLimits = 8, opensAt, 6, state.Second, true
 	// A ledger needs all input, a promise needs clocks that do not jump, and no release has deadlines. The other two
 	// faults only keep the output waiting for an administrator.
@@ -142,6 +147,13 @@ func (s *shop) planDay() {
 			s.runAt(at, s.sellAtTill)
 		}
 	}
+	if s.changingPerDay > 0 {
+		s.describeClothes()
+		s.runAt(s.start+2*state.Second, s.stockClothes)
+	}
+	for range s.changingPerDay {
+		s.runAt(s.start+opensAt+state.Time(s.rand.Int64N(int64(lastOrderAt-opensAt))), s.placeChangingOrder)
+	}
 }
 
 func (s *shop) runAt(at state.Time, run func()) { s.agenda = append(s.agenda, appointment{at, run}) }
@@ -185,7 +197,7 @@ func (s *shop) sendAbout(p *purchase, age state.Time, kind string, payload state
 }
 
 func (s *shop) noteStory(p *purchase, kind string, payload any) {
-	p.story += fmt.Sprintf("\n\t%.1f %s %.200s", s.seconds(s.now), kind, fmt.Sprint(payload))
+	p.story += fmt.Sprintf("\n\t%.1f %s %.500s", s.seconds(s.now), kind, fmt.Sprint(payload))
 }
 
 // keepSalesBusy sends an event without effect to each partition of sales every second. A quiet partition holds the watermark until one
