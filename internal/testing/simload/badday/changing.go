@@ -34,6 +34,7 @@ const (
 )
 
 type changingOrder struct {
+	*shop
 	purchase
 	basket basket
 	placed event.OrderPlaced // without lines
@@ -78,7 +79,7 @@ func (s *shop) stockClothes() {
 
 // placeChangingOrder gives each order its own buyer and origin, so that a wrong account names its order.
 func (s *shop) placeChangingOrder() {
-	o := &changingOrder{plannedSteps: 4 + s.rand.IntN(14), isUndone: !s.oneIn(4),
+	o := &changingOrder{shop: s, plannedSteps: 4 + s.rand.IntN(14), isUndone: !s.oneIn(4),
 		usedPrice: map[event.Line]bool{}, features: map[string]bool{}, lastChosen: map[string]string{}}
 	o.number = s.newName("changing")
 	o.sale, o.buyer, o.origin = "order:"+o.number, "buyer of "+o.number, changingOrigin+o.number
@@ -89,19 +90,19 @@ func (s *shop) placeChangingOrder() {
 		Customer: identify(o.buyer), Destination: &event.Destination{Lat: near.Lat, Lon: near.Lon}}
 	if s.oneIn(3) {
 		o.placed.Pickup, o.store = &event.Pickup{Location: pickupStore, ShipToStore: true}, newPickupState()
-		s.appendGoods(o, s.pick(bundles...))
-		s.appendGoods(o, o.basket[0].SKU)
-		s.addDiscount(o)
+		o.appendGoods(s.pick(bundles...))
+		o.appendGoods(o.basket[0].SKU)
+		o.addDiscount()
 	} else {
-		s.addGoods(o)
+		o.addGoods()
 	}
 	for range s.rand.IntN(5) {
-		s.addItem(o)
+		o.addItem()
 	}
-	s.renumberItems(o)
+	o.renumberItems()
 	o.numberParts()
-	s.sendVersion(o)
-	s.runIn(0, 2, func() { s.takeStep(o) })
+	o.sendVersion()
+	s.runIn(0, 2, func() { o.takeStep() })
 	if o.isUndone {
 		s.sellShirt(o.buyer)
 	}
@@ -131,63 +132,63 @@ func (o *changingOrder) numberParts() {
 const maxSteps = 50
 
 // takeStep changes the order, and plans the next step. Deliveries do not wait for the cluster.
-func (s *shop) takeStep(o *changingOrder) {
+func (o *changingOrder) takeStep() {
 	isWaiting := o.store != nil && !o.store.isSettled(o.basket)
-	if isWaiting || s.changeSome(o) || o.isUndone && s.undoSome(o) || s.finishSome(o) {
-		s.runIn(0, 1, func() { s.takeStep(o) })
+	if isWaiting || o.changeSome() || o.isUndone && o.undoSome() || o.finishSome() {
+		o.runIn(0, 1, func() { o.takeStep() })
 		return
 	}
-	s.receiveParcels(o)
-	s.ledger.closeChangingOrder(o)
+	o.receiveParcels()
+	o.ledger.closeChangingOrder(o)
 	o.isClosed = true
 }
 
 // changeSome takes a random step, and reports false at the end of the walk. A pickup goes on until it has used all
 // features.
-func (s *shop) changeSome(o *changingOrder) bool {
+func (o *changingOrder) changeSome() bool {
 	if o.steps >= o.plannedSteps && (o.store == nil || o.hasAllFeatures() || o.steps >= maxSteps) {
 		o.steps = maxSteps
 		return false
 	}
 	o.steps++
-	steps := []func(*changingOrder) bool{s.editOrder, s.editOrder, s.cancelSome, s.moveOrder, s.moveOrder, s.serveSome,
-		s.serveSome, s.serveSome, s.voidShipment, s.returnSome, s.returnSome, s.returnEarly}
+	steps := []func() bool{o.editOrder, o.editOrder, o.cancelSome, o.moveOrder, o.moveOrder, o.serveSome,
+		o.serveSome, o.serveSome, o.voidShipment, o.returnSome, o.returnSome, o.returnEarly}
 	for {
-		if steps[s.rand.IntN(len(steps))](o) { // an edit can always add a line
+		if steps[o.rand.IntN(len(steps))]() { // an edit can always add a line
 			return true
 		}
 	}
 }
 
 // finishSome serves or cancels open units, and reports whether there were any.
-func (s *shop) finishSome(o *changingOrder) bool {
-	return !s.oneIn(4) && s.serveSome(o) || s.cancelRest(o)
+func (o *changingOrder) finishSome() bool {
+	return !o.oneIn(4) && o.serveSome() || o.cancelRest()
 }
 
 // undoSome takes a step towards an order without sales, and reports false at the end.
-func (s *shop) undoSome(o *changingOrder) bool {
-	return s.oneIn(3) && s.voidShipment(o) || s.oneIn(3) && s.returnSome(o) || s.oneIn(2) && s.cancelRest(o) ||
-		s.returnAll(o) || s.cancelRest(o)
+func (o *changingOrder) undoSome() bool {
+	return o.oneIn(3) && o.voidShipment() || o.oneIn(3) && o.returnSome() || o.oneIn(2) && o.cancelRest() ||
+		o.returnAll() || o.cancelRest()
 }
 
 // cancelSome cancels units of one item, unless they are the order's last goods.
-func (s *shop) cancelSome(o *changingOrder) bool {
-	it := o.basket[s.rand.IntN(len(o.basket))]
+func (o *changingOrder) cancelSome() bool {
+	it := o.basket[o.rand.IntN(len(o.basket))]
 	open := it.countWhole((*part).countOpen)
 	if !it.isGoods() || open == 0 {
 		return false
 	}
-	units := 1 + s.rand.Int64N(open)
+	units := 1 + o.rand.Int64N(open)
 	if !o.keepsGoods(it, units) {
 		return false
 	}
 	for _, p := range it.parts {
-		s.ledger.bookCancellation(p, units*p.each)
+		o.ledger.bookCancellation(p, units*p.each)
 	}
-	s.ledger.correctShares(o)
+	o.ledger.correctShares(o)
 	o.features["cancellation"] = true
-	s.sendAbout(&o.purchase, 0, "order.cancelled", &event.OrderCancelled{Order: o.number,
-		Document: s.newName("cancellation"), Lines: []event.Line{it.nameUnits(units)}})
+	o.sendAbout(&o.purchase, 0, "order.cancelled", &event.OrderCancelled{Order: o.number,
+		Document: o.newName("cancellation"), Lines: []event.Line{it.nameUnits(units)}})
 	return true
 }
 
@@ -198,51 +199,51 @@ func (o *changingOrder) keepsGoods(it *item, units int64) bool {
 }
 
 // cancelRest cancels all open goods and fees, and reports whether there were any.
-func (s *shop) cancelRest(o *changingOrder) bool {
+func (o *changingOrder) cancelRest() bool {
 	parts := o.basket.listSold()
 	if countUnits(parts, (*part).countOpen) == 0 {
 		return false
 	}
 	for _, p := range parts {
-		s.ledger.bookCancellation(p, p.countOpen())
+		o.ledger.bookCancellation(p, p.countOpen())
 	}
-	s.ledger.correctShares(o)
-	s.sendAbout(&o.purchase, 0, "order.cancelled",
-		&event.OrderCancelled{Order: o.number, Document: s.newName("cancellation")})
+	o.ledger.correctShares(o)
+	o.sendAbout(&o.purchase, 0, "order.cancelled",
+		&event.OrderCancelled{Order: o.number, Document: o.newName("cancellation")})
 	return true
 }
 
 // moveOrder has a person move open goods, or has one location reject them. A pickup's goods never leave its store.
-func (s *shop) moveOrder(o *changingOrder) bool {
+func (o *changingOrder) moveOrder() bool {
 	goods := o.basket.listGoods()
-	p := goods[s.rand.IntN(len(goods))]
+	p := goods[o.rand.IntN(len(goods))]
 	from := o.lastChosen[p.sku]
 	if p.countOpen() == 0 || from == pickupStore && o.store != nil {
 		return false
 	}
-	if s.oneIn(3) && !o.hasRejected && from != "" {
+	if o.oneIn(3) && !o.hasRejected && from != "" {
 		o.hasRejected = true
-		s.sendAbout(&o.purchase, 0, "order.rejected", &event.OrderRejected{Order: o.number,
-			Document: s.newName("rejection"), Location: from, Reason: "too_busy"})
+		o.sendAbout(&o.purchase, 0, "order.rejected", &event.OrderRejected{Order: o.number,
+			Document: o.newName("rejection"), Location: from, Reason: "too_busy"})
 		return true
 	}
-	if o.store == nil && s.oneIn(2) {
+	if o.store == nil && o.oneIn(2) {
 		from = ""
 	}
-	to := s.pick(sources...)
+	to := o.pick(sources...)
 	o.movesTo = append(o.movesTo, to)
-	s.sendAbout(&o.purchase, 0, "order.intervened", &event.OrderIntervened{Order: o.number, From: from,
+	o.sendAbout(&o.purchase, 0, "order.intervened", &event.OrderIntervened{Order: o.number, From: from,
 		Action: event.InterventionMove, To: to, Author: "dispatcher", Reason: "asked"})
 	return true
 }
 
-func (s *shop) followChangingOrder(o *changingOrder, rec *operators.Record) {
-	s.noteStory(&o.purchase, rec.Type, rec.Payload.Value)
+func (o *changingOrder) followRecord(rec *operators.Record) {
+	o.noteStory(&o.purchase, rec.Type, rec.Payload.Value)
 	switch e := rec.Payload.Value.(type) {
 	case *event.AllocationDecided:
 		for _, l := range e.Lines {
 			if l.Outcome != "allocated" || l.Reason != "" {
-				s.failf("line %d of %s is not allocated, although it is in stock%s", l.Line, o.number, o.story)
+				o.failf("line %d of %s is not allocated, although it is in stock%s", l.Line, o.number, o.story)
 			}
 			for _, p := range l.Parts {
 				o.lastChosen[l.SKU], o.undecided = p.Location, o.undecided-p.Quantity
@@ -259,11 +260,11 @@ func (s *shop) followChangingOrder(o *changingOrder, rec *operators.Record) {
 		}
 	case *event.OrderChanged:
 		if e.Change == event.ChangeMoved && !slices.Contains(o.movesTo, e.Location) {
-			s.failf("%s is moved to %s, which nobody has asked for%s", o.number, e.Location, o.story)
+			o.failf("%s is moved to %s, which nobody has asked for%s", o.number, e.Location, o.story)
 		}
 	}
 	if o.store != nil {
-		s.followStoreOrder(o, rec)
+		o.followPickup(rec)
 	}
 }
 
@@ -272,21 +273,21 @@ func (o *changingOrder) hasAllFeatures() bool {
 	return !slices.ContainsFunc(all, func(feature string) bool { return !o.features[feature] })
 }
 
-// checkChangingOrder runs at the end of the day. The ledger checks the order's money and stock.
-func (s *shop) checkChangingOrder(o *changingOrder) {
+// checkEnd runs at the end of the day. The ledger checks the order's money and stock.
+func (o *changingOrder) checkEnd() {
 	if !o.isClosed {
-		s.failf("%s still waits for the cluster's records%s", o.number, o.story)
+		o.failf("%s still waits for the cluster's records%s", o.number, o.story)
 	} else if o.store == nil && o.undecided != 0 {
-		s.failf("the decisions of %s are %d units short of what it has needed%s", o.number, o.undecided, o.story)
+		o.failf("the decisions of %s are %d units short of what it has needed%s", o.number, o.undecided, o.story)
 	}
-	s.counts["changing orders"]++
+	o.counts["changing orders"]++
 	for feature := range o.features {
-		s.counts["changing: "+feature]++
+		o.counts["changing: "+feature]++
 	}
 	if o.isUndone {
-		s.counts["changing: undone"]++
+		o.counts["changing: undone"]++
 	}
 	if o.hasAllFeatures() {
-		s.counts["changing: all features"]++
+		o.counts["changing: all features"]++
 	}
 }

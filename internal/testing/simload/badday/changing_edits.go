@@ -22,13 +22,13 @@ func (b basket) findLastNumber() (last int64) {
 }
 
 // editOrder makes one change, and perhaps renumbers the lines with it.
-func (s *shop) editOrder(o *changingOrder) bool {
-	it, mayRenumber := o.basket[s.rand.IntN(len(o.basket))], true
-	switch s.rand.IntN(5) {
+func (o *changingOrder) editOrder() bool {
+	it, mayRenumber := o.basket[o.rand.IntN(len(o.basket))], true
+	switch o.rand.IntN(5) {
 	case 0, 1:
-		s.addItem(o)
+		o.addItem()
 	case 2:
-		if !s.changeQuantity(o, it) {
+		if !o.changeQuantity(it) {
 			return false
 		}
 	case 3:
@@ -41,100 +41,100 @@ func (s *shop) editOrder(o *changingOrder) bool {
 		if it.hasShipped() {
 			return false
 		}
-		s.changePrice(o, it)
+		o.changePrice(it)
 		mayRenumber = false // with a new price and a new number, it would be a new line
 	}
-	if mayRenumber && s.oneIn(2) {
-		s.renumberItems(o)
+	if mayRenumber && o.oneIn(2) {
+		o.renumberItems()
 		o.features["lines renumbered"] = true
 	}
 	o.isEdited, o.features["edit"] = true, true
 	if countUnits(o.basket.listGoods(), func(p *part) int64 { return p.returned }) > 0 {
 		o.features["edit after a return"] = true
 	}
-	s.sendVersion(o)
+	o.sendVersion()
 	return true
 }
 
-func (s *shop) sendVersion(o *changingOrder) {
+func (o *changingOrder) sendVersion() {
 	e := o.placed
-	e.Edit = o.isEdited && s.oneIn(2)
+	e.Edit = o.isEdited && o.oneIn(2)
 	for _, it := range o.basket {
 		e.Lines = append(e.Lines, it.Line)
 	}
-	s.ledger.correctShares(o)
-	s.sendAbout(&o.purchase, 0, "order.placed", &e)
+	o.ledger.correctShares(o)
+	o.sendAbout(&o.purchase, 0, "order.placed", &e)
 }
 
 // renumberItems shuffles the lines, and numbers them from 1.
-func (s *shop) renumberItems(o *changingOrder) {
-	s.rand.Shuffle(len(o.basket), func(i, j int) { o.basket[i], o.basket[j] = o.basket[j], o.basket[i] })
+func (o *changingOrder) renumberItems() {
+	o.rand.Shuffle(len(o.basket), func(i, j int) { o.basket[i], o.basket[j] = o.basket[j], o.basket[i] })
 	for i, it := range o.basket {
 		it.Line.Line = int64(i + 1)
 	}
 }
 
 // addItem adds goods, a fee or a discount.
-func (s *shop) addItem(o *changingOrder) {
+func (o *changingOrder) addItem() {
 	switch {
-	case s.oneIn(3) && len(o.basket.listParts((*item).isDiscount)) < maxDiscounts:
-		s.addDiscount(o)
-	case s.oneIn(6):
-		s.appendItem(o, event.Line{SKU: skuFee, Quantity: 1})
+	case o.oneIn(3) && len(o.basket.listParts((*item).isDiscount)) < maxDiscounts:
+		o.addDiscount()
+	case o.oneIn(6):
+		o.appendItem(event.Line{SKU: skuFee, Quantity: 1})
 	default:
-		s.addGoods(o)
+		o.addGoods()
 	}
 }
 
 // addDiscount adds a voucher, or a discount with the SKU of an item or a component.
-func (s *shop) addDiscount(o *changingOrder) {
+func (o *changingOrder) addDiscount() {
 	goods := o.basket.listGoods()
-	p := goods[s.rand.IntN(len(goods))]
-	s.appendItem(o, event.Line{SKU: s.pick(skuDiscount, skuDiscount, p.sku, p.item.SKU), Quantity: 1, UnitPrice: -1})
+	p := goods[o.rand.IntN(len(goods))]
+	o.appendItem(event.Line{SKU: o.pick(skuDiscount, skuDiscount, p.sku, p.item.SKU), Quantity: 1, UnitPrice: -1})
 	o.features["discount"] = true
 }
 
-func (s *shop) addGoods(o *changingOrder) {
+func (o *changingOrder) addGoods() {
 	goods := o.basket.listGoods()
 	switch {
-	case len(goods) > 0 && s.oneIn(3):
-		s.appendGoods(o, goods[s.rand.IntN(len(goods))].item.SKU)
-	case s.oneIn(3):
-		s.appendGoods(o, s.pick(bundles...))
+	case len(goods) > 0 && o.oneIn(3):
+		o.appendGoods(goods[o.rand.IntN(len(goods))].item.SKU)
+	case o.oneIn(3):
+		o.appendGoods(o.pick(bundles...))
 	default:
-		s.appendGoods(o, s.pick(clothes...))
+		o.appendGoods(o.pick(clothes...))
 	}
 }
 
-func (s *shop) appendGoods(o *changingOrder, sku string) {
+func (o *changingOrder) appendGoods(sku string) {
 	if recipes[sku] != nil {
 		o.features["bundle"] = true
 	}
 	if slices.ContainsFunc(o.basket, func(it *item) bool { return it.isGoods() && it.SKU == sku }) {
 		o.features["repeated SKU"] = true
 	}
-	s.appendItem(o, event.Line{SKU: sku, Quantity: 1 + s.rand.Int64N(3)})
+	o.appendItem(event.Line{SKU: sku, Quantity: 1 + o.rand.Int64N(3)})
 	o.undecided += countUnits(o.basket[len(o.basket)-1].parts, (*part).countOpen)
 }
 
 // appendItem takes a line without a number. Of its price, only the sign counts.
-func (s *shop) appendItem(o *changingOrder, l event.Line) {
+func (o *changingOrder) appendItem(l event.Line) {
 	it := &item{Line: l}
 	it.Line.Line = o.basket.findLastNumber() + 1
-	it.parts = s.priceItem(o, it)
+	it.parts = o.priceItem(it)
 	o.basket = append(o.basket, it)
 }
 
 // priceItem draws a price that the order has not used for the item's SKU or its parts. It returns the parts.
-func (s *shop) priceItem(o *changingOrder, it *item) []*part {
+func (o *changingOrder) priceItem(it *item) []*part {
 	for {
 		switch {
 		case it.isDiscount():
-			it.UnitPrice = -s.drawPrice(1, 9)
+			it.UnitPrice = -o.drawPrice(1, 9)
 		case it.isGoods():
-			it.UnitPrice = s.drawPrice(20, 90)
+			it.UnitPrice = o.drawPrice(20, 90)
 		default:
-			it.UnitPrice = s.drawPrice(2, 6)
+			it.UnitPrice = o.drawPrice(2, 6)
 		}
 		parts := divideItem(it)
 		prices := []event.Line{{SKU: it.SKU, UnitPrice: it.UnitPrice}}
@@ -151,8 +151,8 @@ func (s *shop) priceItem(o *changingOrder, it *item) []*part {
 }
 
 // changePrice keeps the cancelled units, even if a bundle gains or loses the line for its rounding remainder.
-func (s *shop) changePrice(o *changingOrder, it *item) {
-	cancelled, parts := it.Quantity-it.countWhole((*part).countSold), s.priceItem(o, it)
+func (o *changingOrder) changePrice(it *item) {
+	cancelled, parts := it.Quantity-it.countWhole((*part).countSold), o.priceItem(it)
 	for i, p := range parts {
 		p.cancelled = cancelled * p.each
 		if len(parts) == len(it.parts) {
@@ -170,8 +170,8 @@ func (s *shop) changePrice(o *changingOrder, it *item) {
 }
 
 // changeQuantity keeps the shipped units. A lower quantity removes cancelled units first.
-func (s *shop) changeQuantity(o *changingOrder, it *item) bool {
-	fewer := it.Quantity - (1 + s.rand.Int64N(4))
+func (o *changingOrder) changeQuantity(it *item) bool {
+	fewer := it.Quantity - (1 + o.rand.Int64N(4))
 	cancelled := it.Quantity - it.countWhole((*part).countSold)
 	if !it.isGoods() || fewer == 0 || fewer > cancelled+it.countWhole((*part).countOpen) {
 		return false

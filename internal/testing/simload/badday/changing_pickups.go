@@ -65,7 +65,7 @@ func (b *pickupState) findParcel(document string) *parcel {
 	return nil
 }
 
-func (s *shop) followStoreOrder(o *changingOrder, rec *operators.Record) {
+func (o *changingOrder) followPickup(rec *operators.Record) {
 	b := o.store
 	switch e := rec.Payload.Value.(type) {
 	case *event.AllocationDecided:
@@ -80,7 +80,7 @@ func (s *shop) followStoreOrder(o *changingOrder, rec *operators.Record) {
 	case *event.AllocationReleased:
 		for _, l := range e.Lines {
 			if !b.release(l.Line, l.SKU, l.Parts) {
-				s.failf("%s releases more of line %d than it has reserved%s", o.number, l.Line, o.story)
+				o.failf("%s releases more of line %d than it has reserved%s", o.number, l.Line, o.story)
 			}
 		}
 	case *event.OrderChanged:
@@ -100,7 +100,7 @@ func (s *shop) followStoreOrder(o *changingOrder, rec *operators.Record) {
 }
 
 // servePickup sends one source's goods to the store. Once all are there, the customer collects them.
-func (s *shop) servePickup(o *changingOrder) bool {
+func (o *changingOrder) servePickup() bool {
 	var due []reservationKey
 	for at, units := range o.store.reserved {
 		if units > 0 && at.location != pickupStore {
@@ -108,23 +108,23 @@ func (s *shop) servePickup(o *changingOrder) bool {
 		}
 	}
 	if len(due) == 0 {
-		return s.collectPickup(o)
+		return o.collectPickup()
 	}
 	slices.SortFunc(due, func(a, b reservationKey) int {
 		return cmp.Or(cmp.Compare(a.line, b.line), cmp.Compare(a.location, b.location), cmp.Compare(a.sku, b.sku))
 	})
-	sent := &shipment{document: s.newName("parcel"), location: due[s.rand.IntN(len(due))].location}
+	sent := &shipment{document: o.newName("parcel"), location: due[o.rand.IntN(len(due))].location}
 	for _, at := range due {
-		if at.location == sent.location && (sent.lines == nil || !s.oneIn(5)) {
+		if at.location == sent.location && (sent.lines == nil || !o.oneIn(5)) {
 			sent.lines = append(sent.lines, event.Line{Line: at.line, SKU: at.sku, Quantity: o.store.reserved[at]})
 		}
 	}
-	s.moveParcel(sent.lines, sent.location, pickupStore)
+	o.moveParcel(sent.lines, sent.location, pickupStore)
 	o.shipments = append(o.shipments, sent)
 	o.store.parcels = append(o.store.parcels, &parcel{shipment: sent, needsReceipt: true})
 	o.store.awaited++
 	o.features["ship to store"] = true
-	s.sendShipment(o, sent)
+	o.sendShipment(sent)
 	return true
 }
 
@@ -135,8 +135,8 @@ func (s *shop) moveParcel(lines []event.Line, from, to string) {
 	}
 }
 
-func (s *shop) voidParcel(o *changingOrder, sent *shipment) {
-	s.moveParcel(sent.lines, pickupStore, sent.location)
+func (o *changingOrder) voidParcel(sent *shipment) {
+	o.moveParcel(sent.lines, pickupStore, sent.location)
 	o.store.findParcel(sent.document).needsReceipt = false
 	o.store.awaited++
 	o.features["parcel to the store voided"] = true
@@ -144,35 +144,35 @@ func (s *shop) voidParcel(o *changingOrder, sent *shipment) {
 
 // collectPickup hands over all open goods. The store may report the parcels' arrival before or after, or only by
 // calling the customer.
-func (s *shop) collectPickup(o *changingOrder) bool {
-	sent := &shipment{document: s.newName("handover"), location: pickupStore}
+func (o *changingOrder) collectPickup() bool {
+	sent := &shipment{document: o.newName("handover"), location: pickupStore}
 	for _, it := range o.basket {
 		if it.isGoods() {
-			s.packItem(o, sent, it, true)
+			o.packItem(sent, it, true)
 		}
 	}
 	if sent.goods == nil {
 		return false
 	}
-	isCalled := s.oneIn(2)
+	isCalled := o.oneIn(2)
 	for _, p := range o.store.parcels {
-		p.isFinal, p.needsReceipt = true, p.needsReceipt && (!isCalled || s.oneIn(2))
+		p.isFinal, p.needsReceipt = true, p.needsReceipt && (!isCalled || o.oneIn(2))
 	}
-	if s.oneIn(2) {
-		s.receiveParcels(o)
+	if o.oneIn(2) {
+		o.receiveParcels()
 	}
 	if isCalled {
-		s.sendAbout(&o.purchase, 0, "order.ready", &event.OrderProgress{Order: o.number, Location: pickupStore})
+		o.sendAbout(&o.purchase, 0, "order.ready", &event.OrderProgress{Order: o.number, Location: pickupStore})
 	}
 	clear(o.store.reserved)
-	s.bookShipment(o, sent)
-	s.sendAbout(&o.purchase, 0, "order.collected",
+	o.bookShipment(sent)
+	o.sendAbout(&o.purchase, 0, "order.collected",
 		&event.OrderCollected{Order: o.number, Document: sent.document, Location: pickupStore, Lines: sent.lines})
 	return true
 }
 
 // receiveParcels reports the parcels that the store has yet to report, by any of their numbers.
-func (s *shop) receiveParcels(o *changingOrder) {
+func (o *changingOrder) receiveParcels() {
 	if o.store == nil {
 		return
 	}
@@ -183,9 +183,9 @@ func (s *shop) receiveParcels(o *changingOrder) {
 		p.needsReceipt, p.isFinal = false, true
 		for _, l := range p.lines {
 			e := &event.StockReceived{SKU: l.SKU, Location: pickupStore, Quantity: l.Quantity,
-				Document: s.newName("arrival"), Transfer: s.pick(p.transfer, p.document)}
-			s.noteStory(&o.purchase, "stock.received", e)
-			s.send(retail.TopicStock, "stock.received", e)
+				Document: o.newName("arrival"), Transfer: o.pick(p.transfer, p.document)}
+			o.noteStory(&o.purchase, "stock.received", e)
+			o.send(retail.TopicStock, "stock.received", e)
 		}
 	}
 }

@@ -7,26 +7,26 @@ import (
 )
 
 // returnSome brings back units of one item, or of a component that only one line can have supplied.
-func (s *shop) returnSome(o *changingOrder) bool {
-	it := o.basket[s.rand.IntN(len(o.basket))]
+func (o *changingOrder) returnSome() bool {
+	it := o.basket[o.rand.IntN(len(o.basket))]
 	if it.isDiscount() {
 		return false
 	}
-	if kept := it.countWhole((*part).countKept); kept > 0 && !s.oneIn(4) {
-		units := 1 + s.rand.Int64N(kept)
+	if kept := it.countWhole((*part).countKept); kept > 0 && !o.oneIn(4) {
+		units := 1 + o.rand.Int64N(kept)
 		var goods []lot
 		for _, p := range it.parts {
 			goods = append(goods, lot{p, units * p.each})
 		}
-		s.sendReturn(o, s.bookReturn(o, goods, []event.Line{it.nameUnits(units)}))
+		o.sendReturn(o.bookReturn(goods, []event.Line{it.nameUnits(units)}))
 		return true
 	}
-	p := it.parts[s.rand.IntN(len(it.parts))]
+	p := it.parts[o.rand.IntN(len(it.parts))]
 	if p.countKept() == 0 || o.countKept(p.sku) > p.countKept() {
 		return false
 	}
-	back := event.Line{Line: 1, SKU: p.sku, Quantity: 1 + s.rand.Int64N(p.countKept())}
-	s.sendReturn(o, s.bookReturn(o, []lot{{p, back.Quantity}}, []event.Line{back}))
+	back := event.Line{Line: 1, SKU: p.sku, Quantity: 1 + o.rand.Int64N(p.countKept())}
+	o.sendReturn(o.bookReturn([]lot{{p, back.Quantity}}, []event.Line{back}))
 	return true
 }
 
@@ -41,11 +41,11 @@ func (o *changingOrder) countKept(sku string) (units int64) {
 }
 
 // returnEarly reports a return before the shipment of its goods.
-func (s *shop) returnEarly(o *changingOrder) bool {
-	if o.store != nil || !s.oneIn(3) {
+func (o *changingOrder) returnEarly() bool {
+	if o.store != nil || !o.oneIn(3) {
 		return false
 	}
-	sent := s.packShipment(o)
+	sent := o.packShipment()
 	if sent == nil {
 		return false
 	}
@@ -53,16 +53,16 @@ func (s *shop) returnEarly(o *changingOrder) bool {
 	if g.item.isBundle() || o.countKept(g.sku) > 0 { // the return could mean other units
 		return false
 	}
-	s.bookShipment(o, sent)
-	s.sendReturn(o, s.bookReturn(o, []lot{g}, []event.Line{g.item.nameUnits(g.units)}))
-	s.sendShipment(o, sent)
+	o.bookShipment(sent)
+	o.sendReturn(o.bookReturn([]lot{g}, []event.Line{g.item.nameUnits(g.units)}))
+	o.sendShipment(sent)
 	o.features["return before its shipment"] = true
 	return true
 }
 
 // returnAll brings back all that the customer has, on lines with the return's own numbers. Some returns also list all
 // discounts. The order's open units are then cancelled.
-func (s *shop) returnAll(o *changingOrder) bool {
+func (o *changingOrder) returnAll() bool {
 	var goods []lot
 	var lines []event.Line
 	for _, p := range o.basket.listSold() {
@@ -78,47 +78,47 @@ func (s *shop) returnAll(o *changingOrder) bool {
 		return false
 	}
 	discounts := o.basket.listParts((*item).isDiscount)
-	if len(discounts) == 0 || countUnits(discounts, (*part).countOpen) > 0 || s.oneIn(2) {
-		s.sendReturn(o, s.bookReturn(o, goods, lines))
+	if len(discounts) == 0 || countUnits(discounts, (*part).countOpen) > 0 || o.oneIn(2) {
+		o.sendReturn(o.bookReturn(goods, lines))
 		return true
 	}
 	for _, p := range discounts {
 		lines = append(lines, event.Line{Line: int64(len(lines) + 1), SKU: p.sku, Quantity: 1, UnitPrice: p.price})
 	}
-	e := s.newOrderReturn(o, goods, lines)
-	s.ledger.reverseOpenShares(o, e.Location)
-	s.ledger.bookRefund(o, goods, e.Location)
-	s.sendReturn(o, e)
-	if s.cancelRest(o) {
+	e := o.newOrderReturn(goods, lines)
+	o.ledger.reverseOpenShares(o, e.Location)
+	o.ledger.bookRefund(o, goods, e.Location)
+	o.sendReturn(e)
+	if o.cancelRest() {
 		o.features["discount returned before a cancellation"] = true
 	}
 	return true
 }
 
-func (s *shop) bookReturn(o *changingOrder, goods []lot, lines []event.Line) *event.ReturnReceived {
-	e := s.newOrderReturn(o, goods, lines)
-	s.ledger.bookRefund(o, goods, e.Location)
-	s.ledger.correctShares(o)
+func (o *changingOrder) bookReturn(goods []lot, lines []event.Line) *event.ReturnReceived {
+	e := o.newOrderReturn(goods, lines)
+	o.ledger.bookRefund(o, goods, e.Location)
+	o.ledger.correctShares(o)
 	return e
 }
 
 // newOrderReturn puts the goods on a store's shelves, unless they are damaged.
-func (s *shop) newOrderReturn(o *changingOrder, goods []lot, lines []event.Line) *event.ReturnReceived {
-	e := &event.ReturnReceived{Order: o.number, Document: s.newName("return"), Channel: "own_store",
-		Location: s.pick(storePicks, storeLate), Currency: currency, Lines: lines}
+func (o *changingOrder) newOrderReturn(goods []lot, lines []event.Line) *event.ReturnReceived {
+	e := &event.ReturnReceived{Order: o.number, Document: o.newName("return"), Channel: "own_store",
+		Location: o.pick(storePicks, storeLate), Currency: currency, Lines: lines}
 	o.features["return"] = true
-	if s.oneIn(5) {
+	if o.oneIn(5) {
 		e.Reason, o.features["damaged return"] = "damaged", true
 		return e
 	}
 	for _, g := range goods {
 		if g.item.isGoods() {
-			s.shelves[shelf{g.sku, e.Location}] += g.units
+			o.shelves[shelf{g.sku, e.Location}] += g.units
 		}
 	}
 	return e
 }
 
-func (s *shop) sendReturn(o *changingOrder, e *event.ReturnReceived) {
-	s.sendAbout(&o.purchase, 0, "return.received", e)
+func (o *changingOrder) sendReturn(e *event.ReturnReceived) {
+	o.sendAbout(&o.purchase, 0, "return.received", e)
 }

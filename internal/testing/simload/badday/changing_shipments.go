@@ -21,46 +21,46 @@ type lot struct {
 }
 
 // serveSome ships open goods or hands them over, and reports whether there were any.
-func (s *shop) serveSome(o *changingOrder) bool {
+func (o *changingOrder) serveSome() bool {
 	if o.store != nil {
-		return s.servePickup(o)
+		return o.servePickup()
 	}
-	sent := s.packShipment(o)
+	sent := o.packShipment()
 	if sent != nil {
-		s.bookShipment(o, sent)
-		s.sendShipment(o, sent)
+		o.bookShipment(sent)
+		o.sendShipment(sent)
 	}
 	return sent != nil
 }
 
 // packShipment chooses open goods. Most leave from where the last decision wants them.
-func (s *shop) packShipment(o *changingOrder) *shipment {
-	sent := &shipment{document: s.newName("parcel")}
-	for _, i := range s.rand.Perm(len(o.basket)) {
-		if it := o.basket[i]; it.isGoods() && (sent.goods == nil || s.oneIn(2)) {
-			s.packItem(o, sent, it, false)
+func (o *changingOrder) packShipment() *shipment {
+	sent := &shipment{document: o.newName("parcel")}
+	for _, i := range o.rand.Perm(len(o.basket)) {
+		if it := o.basket[i]; it.isGoods() && (sent.goods == nil || o.oneIn(2)) {
+			o.packItem(sent, it, false)
 		}
 	}
 	if sent.goods == nil {
 		return nil
 	}
 	sent.location = o.lastChosen[sent.goods[0].sku]
-	if !slices.Contains(sources, sent.location) || s.oneIn(4) {
-		sent.location = s.pick(sources...)
+	if !slices.Contains(sources, sent.location) || o.oneIn(4) {
+		sent.location = o.pick(sources...)
 	}
 	return sent
 }
 
 // packItem adds open units of an item: whole bundles, or parts as the warehouse knows them.
-func (s *shop) packItem(o *changingOrder, sent *shipment, it *item, takesAll bool) {
+func (o *changingOrder) packItem(sent *shipment, it *item, takesAll bool) {
 	drawUnits := func(open int64) int64 {
-		if takesAll || s.oneIn(2) {
+		if takesAll || o.oneIn(2) {
 			return open
 		}
-		return 1 + s.rand.Int64N(open)
+		return 1 + o.rand.Int64N(open)
 	}
 	whole := it.countWhole((*part).countOpen)
-	if it.isBundle() && whole > 0 && !takesAll && s.oneIn(2) && sent.isNumberFree(it.Line.Line) {
+	if it.isBundle() && whole > 0 && !takesAll && o.oneIn(2) && sent.isNumberFree(it.Line.Line) {
 		units := drawUnits(whole)
 		sent.lines = append(sent.lines, it.nameUnits(units))
 		for _, p := range it.parts {
@@ -73,7 +73,7 @@ func (s *shop) packItem(o *changingOrder, sent *shipment, it *item, takesAll boo
 			continue
 		}
 		l := event.Line{Line: p.decidedAs, SKU: p.sku, Quantity: drawUnits(p.countOpen())}
-		if p.decidedAs == 0 || s.oneIn(3) || !sent.isNumberFree(l.Line) { // then its price identifies it
+		if p.decidedAs == 0 || o.oneIn(3) || !sent.isNumberFree(l.Line) { // then its price identifies it
 			l.Line, l.UnitPrice = it.Line.Line, p.price
 			for !sent.isNumberFree(l.Line) {
 				l.Line += 100
@@ -88,49 +88,49 @@ func (sent *shipment) isNumberFree(number int64) bool {
 }
 
 // bookShipment hands goods over. Open fees and discounts go with them.
-func (s *shop) bookShipment(o *changingOrder, sent *shipment) {
+func (o *changingOrder) bookShipment(sent *shipment) {
 	o.shipments = append(o.shipments, sent)
 	for _, g := range sent.goods {
-		s.shelves[shelf{g.sku, sent.location}] -= g.units
-		s.ledger.bookShipped(o, g, sent.location)
+		o.shelves[shelf{g.sku, sent.location}] -= g.units
+		o.ledger.bookShipped(o, g, sent.location)
 	}
 	for _, p := range o.basket.listParts(func(it *item) bool { return !it.isGoods() }) {
-		s.ledger.bookShipped(o, lot{p, p.countOpen()}, "")
+		o.ledger.bookShipped(o, lot{p, p.countOpen()}, "")
 	}
 }
 
-func (s *shop) sendShipment(o *changingOrder, sent *shipment) {
-	s.sendAbout(&o.purchase, 0, "order.shipped",
+func (o *changingOrder) sendShipment(sent *shipment) {
+	o.sendAbout(&o.purchase, 0, "order.shipped",
 		&event.OrderShipped{Order: o.number, Document: sent.document, Location: sent.location, Lines: sent.lines})
 }
 
 // voidShipment takes back a shipment whose goods the customer has not returned. It repeats the shipment's lines.
-func (s *shop) voidShipment(o *changingOrder) bool {
+func (o *changingOrder) voidShipment() bool {
 	if len(o.shipments) == 0 {
 		return false
 	}
-	sent := o.shipments[s.rand.IntN(len(o.shipments))]
+	sent := o.shipments[o.rand.IntN(len(o.shipments))]
 	if sent.isFinal || slices.ContainsFunc(sent.goods, func(g lot) bool { return g.countKept() < g.units }) {
 		return false
 	}
 	sent.isFinal, o.features["void"] = true, true
 	if sent.goods == nil {
-		s.voidParcel(o, sent)
+		o.voidParcel(sent)
 	}
 	for _, g := range sent.goods {
-		s.shelves[shelf{g.sku, sent.location}] += g.units
-		s.ledger.bookVoided(o, g, sent.location)
+		o.shelves[shelf{g.sku, sent.location}] += g.units
+		o.ledger.bookVoided(o, g, sent.location)
 		o.undecided += g.units
 	}
 	if countUnits(o.basket.listGoods(), (*part).countShipped) == 0 {
 		for _, p := range o.basket.listParts(func(it *item) bool { return !it.isGoods() }) {
-			s.ledger.bookVoided(o, lot{p, p.countKept()}, "")
+			o.ledger.bookVoided(o, lot{p, p.countKept()}, "")
 		}
 	}
 	e := &event.ShipmentVoided{Order: o.number, Document: sent.document, Location: sent.location, Lines: sent.lines}
-	if len(o.shipments) == 1 && s.oneIn(2) {
+	if len(o.shipments) == 1 && o.oneIn(2) {
 		e.Lines = nil
 	}
-	s.sendAbout(&o.purchase, 0, "shipment.voided", e)
+	o.sendAbout(&o.purchase, 0, "shipment.voided", e)
 	return true
 }

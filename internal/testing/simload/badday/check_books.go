@@ -33,7 +33,7 @@ func (s *shop) check(f *sim.Final) []error {
 		s.ledger.closeOrder(o)
 	}
 	for _, number := range slices.Sorted(maps.Keys(s.changing)) {
-		s.checkChangingOrder(s.changing[number])
+		s.changing[number].checkEnd()
 	}
 	for at, units := range s.shelves {
 		s.ledger.add(at.nameAccount(), units, 0)

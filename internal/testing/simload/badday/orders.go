@@ -119,7 +119,7 @@ func (s *shop) readRecords() {
 		switch e := rec.Payload.Value.(type) {
 		case *event.AllocationDecided, *event.AllocationReleased, *event.OrderChanged:
 			if o := s.changing[rec.Key]; o != nil {
-				s.followChangingOrder(o, rec)
+				o.followRecord(rec)
 			} else {
 				s.followOrder(s.byNumber[rec.Key], rec)
 			}
