@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/sourcing"
 )
@@ -59,13 +60,19 @@ func (c *call) listLimitedParcels() (locations []string) {
 	return locations
 }
 
-// opensParcelForBackorders reports whether a later decision has opened a parcel at a location with a daily capacity,
-// while lines of earlier decisions wait for supply.
+// opensParcelForBackorders reports whether a later decision has a parcel at a location with a daily capacity, while
+// other lines wait for supply. If one of those has been woken meanwhile, its own decision reports that instead.
 func (d *decision) opensParcelForBackorders() bool {
 	if d.head.Attempt == 1 || !d.head.Backorder || d.level < feature.WholeOrders {
 		return false
 	}
-	opens := slices.ContainsFunc(d.usedPlaces(), func(k int) bool { return d.market.Places[k].Capacity != "" })
+	opens := slices.ContainsFunc(d.usedPlaces(), func(k int) bool {
+		at := d.shared.Locations.Get(d.c, d.market.Places[k].Location)
+		return at != nil && at.DailyCapacity > 0
+	})
+	if opens {
+		d.parking.ScanWaiting(d.c, func(_ string, p *intake.Parked) { opens = opens && p.Kind != intake.KindReady })
+	}
 	return opens && slices.ContainsFunc(d.rows.ListLines(nil), func(l *orderrow.Line) bool { return l.Backordered > 0 })
 }
 

@@ -70,25 +70,29 @@ func (list *editList) addBundle(sent *sentItem, partner, model *item) {
 // regroupCancelled follows a new price whose rounding remainder needs a further line, or one line less. It divides each
 // SKU's cancelled units among the bundle's lines, so that cancelled bundles stay cancelled.
 func (list *editList) regroupCancelled(positions []int) {
-	cancelled, fewer, each := map[string]int64{}, map[string]int64{}, map[string]int64{}
+	type sums struct{ cancelled, growth, each int64 }
+	bySKU := map[string]sums{}
 	for _, at := range positions {
 		e := &list.edits[at]
-		cancelled[e.line.SKU] += e.line.Cancelled
-		fewer[e.line.SKU] += e.line.Quantity - e.want.Quantity
+		s := bySKU[e.line.SKU]
+		s.cancelled, s.growth = s.cancelled+e.line.Cancelled, s.growth+e.want.Quantity-e.line.Quantity
 		if e.want.Bundle != nil {
-			each[e.line.SKU] += e.want.Bundle.Each
+			s.each += e.want.Bundle.Each
 		}
+		bySKU[e.line.SKU] = s
 	}
 	for _, at := range positions {
 		e := &list.edits[at]
-		sku := e.line.SKU
-		cancelled[sku] = max(0, cancelled[sku]-max(0, fewer[sku])) // cancelled units are removed first
-		delete(fewer, sku)
-		if e.want.Bundle != nil {
-			e.regrouped = min(e.want.Quantity, cancelled[sku]*e.want.Bundle.Each/each[sku])
-			cancelled[sku], each[sku] = cancelled[sku]-e.regrouped, each[sku]-e.want.Bundle.Each
-		}
 		e.isRegrouped = true
+		if e.want.Bundle == nil {
+			continue
+		}
+		s, each := bySKU[e.line.SKU], e.want.Bundle.Each
+		cancelled := max(0, s.cancelled+min(0, s.growth)) // cancelled units are removed first
+		added := max(0, s.growth) * each / s.each
+		e.grownFrom = e.want.Quantity - added
+		e.regrouped = min(e.grownFrom, cancelled*each/s.each)
+		bySKU[e.line.SKU] = sums{cancelled - e.regrouped, max(0, s.growth) - added, s.each - each}
 	}
 }
 

@@ -19,10 +19,10 @@ func (e *lineEdit) describeGoods() itemID {
 	return itemID{kind: newLineKind(l.SKU, price, l.WithoutStock, l.Bundle), price: price}
 }
 
-// countAdded returns by how many units the line grows. A regrouped line only takes units from the rest of its bundle.
+// countAdded returns by how many units the line grows. Units from another line of its bundle do not count.
 func (e *lineEdit) countAdded() int64 {
 	if e.isRegrouped {
-		return 0
+		return max(0, e.want.Quantity-e.grownFrom)
 	}
 	return max(0, e.want.Quantity-e.line.Quantity)
 }

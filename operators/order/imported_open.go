@@ -103,6 +103,9 @@ func (im *importer) applyImportedHold(e *event.HoldImported) {
 	if h.Expiry == 0 {
 		h.Expiry = (im.c.LogTime()/state.Day+1)*state.Day + importedHoldTime + state.Time(intake.HashID(im.c.Key()))*state.Second%(28*state.Day)
 	}
+	if x := h.ReadExtras(); x.Proration != nil && x.Discounts != nil && x.Discounts.Reclaimed != nil {
+		defer im.sales.countChange(im.sales.readWorth()) // the reserved units take back a discount that was reversed
+	}
 	for i, p := range e.Wanted {
 		l, _ := im.rows.ReadLine(p.Line)
 		var held event.HoldPart

@@ -113,12 +113,17 @@ func formatUnits(name string, price state.Decimal, counts ...int64) string {
 }
 
 func TestPricedReportOfAKnownParcelIsADuplicate(t *testing.T) {
-	s := openCupShop(t, feature.Newest)
-	s.playStep("O", "place", "", parseLines(t, "1 cup 2@10, 2 cup 1@-2"))
-	s.playStep("O", "ship", "S", parseLines(t, "1 cup 1@0"))
-	s.playStep("O", "ship", "S", parseLines(t, "7 cup 1@10"))
-	if got, want := strings.Join(s.listUnits("O"), ", "), "cup@-2 shipped=1, cup@10 open=1 shipped=1"; got != want {
-		t.Errorf("units = %s; want %s", got, want)
+	for _, c := range []struct{ order, first, second, want string }{
+		{"1 cup 2@10, 2 cup 1@-2", "1 cup 1@0", "7 cup 1@10", "cup@-2 shipped=1, cup@10 open=1 shipped=1"},
+		{"1 cup 1@10, 2 cup 1@20", "2 cup 1@20", "1 cup 1@20", "cup@10 open=1, cup@20 shipped=1"},
+	} {
+		s := openCupShop(t, feature.Newest)
+		s.playStep("O", "place", "", parseLines(t, c.order))
+		s.playStep("O", "ship", "S", parseLines(t, c.first))
+		s.playStep("O", "ship", "S", parseLines(t, c.second))
+		if got := strings.Join(s.listUnits("O"), ", "); got != c.want {
+			t.Errorf("%s: units = %s; want %s", c.order, got, c.want)
+		}
 	}
 }
 
@@ -175,6 +180,10 @@ func TestEditKeepsEachLine(t *testing.T) {
 		{"repriced bundle beside a removed one",
 			"place 1 trio 1@60, 2 trio 2@30; ship 1 trio 1@0; cancel 2 trio 1@0; edit 2 trio 2@31",
 			"trio/cup@10.33 open=2 cancelled=2, trio/cup@10.34 open=1 cancelled=1, trio/cup@20 shipped=3"},
+		{"bundles merged at a new price", "place 1 trio 1@60, 2 trio 1@30; ship 1 trio 1@0; edit 2 trio 2@31",
+			"trio/cup@10.33 open=2, trio/cup@10.34 open=1, trio/cup@20 shipped=3"},
+		{"a price selects one line for two rows", "place 1 cup 1@10, 2 cup 2@20; ship 1 cup 1@20, 2 cup 1@20",
+			"cup@10 open=1, cup@20 shipped=2"},
 		{"equal line inserted", "place 1 cup 3@10, 2 cup 1@10; cancel 1 cup 3@0; edit 1 cup 2@10, 2 cup 3@10, 3 cup 1@10",
 			"cup@10 cancelled=3, cup@10 open=1, cup@10 open=2"},
 		{"a price selects a shipment's line", "place 1 cup 1@10, 2 cup 1@20; ship 1 cup 1@20",

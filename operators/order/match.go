@@ -45,6 +45,9 @@ func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []e
 	isEdited := m.rows.IsEdited()
 	if m.level >= feature.LineIdentity && (isEdited || m.needsPrices(p)) {
 		given = m.identifyLines(given, p)
+		if m.repeatsFullLines(given, p) {
+			return nil, nil, operators.ErrDuplicate
+		}
 		bySKU = bySKU || !isEdited // which recognises a second report with other line numbers
 	}
 	if p.Kind == intake.KindReturned {
@@ -112,7 +115,24 @@ func (m *matcher) needsPrices(p *intake.Parked) bool {
 		slices.ContainsFunc(p.Lines, hasOtherPrice) && m.hasRepeatedSKU()
 }
 
-// selectsByPrice reports whether a stated price has no other meaning in a kind of event.
+// repeatsFullLines reports whether the identified lines of a shipment have been reported under its number, and have no
+// room for it. Its units would otherwise go to other lines of their SKUs.
+func (m *matcher) repeatsFullLines(given []event.Line, p *intake.Parked) bool {
+	lacksRoom := func(g event.Line) bool {
+		l, _ := m.rows.ReadLine(g.Line)
+		return l.SKU == g.SKU && g.Quantity > l.RoomFor(p.Kind)
+	}
+	if p.Kind != intake.KindShipped || p.IsFurtherRow || p.Cumulative || !slices.ContainsFunc(given, lacksRoom) {
+		return false
+	}
+	meant := *p
+	meant.Lines = given
+	content := intake.HashDocument(&meant)
+	return content != intake.HashDocument(p) && m.documentLog.HasReport(m.c, p.Kind, p.Document, content)
+}
+
+// selectsByPrice reports whether a stated price has no other meaning in a kind of event. The price of a return or
+// cancellation may be a refund that equals another line's price by chance.
 func (m *matcher) selectsByPrice(kind string) bool {
 	return m.level >= feature.LineIdentity && (kind == intake.KindShipped || kind == intake.KindVoided)
 }

@@ -22,10 +22,11 @@ type lineEdit struct {
 
 	isRegrouped bool  // see [editList.regroupCancelled]
 	regrouped   int64 // its cancelled units after that
+	grownFrom   int64 // its quantity after that, without the units that the edit adds to the bundle
 }
 
 func (e lineEdit) addsGoods() bool {
-	return !e.line.WithoutStock && !(e.isRegrouped && e.regrouped == e.want.Quantity) && e.want.Quantity-e.inherited > e.line.Quantity
+	return !e.line.WithoutStock && e.countAdded() > e.inherited
 }
 
 // sentItem is a line of a new version.

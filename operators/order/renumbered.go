@@ -39,7 +39,7 @@ func (m *matcher) identifyLines(given []event.Line, p *intake.Parked) []event.Li
 		g := &given[i]
 		isDiscount := g.UnitPrice < 0 || g.UnitPrice == 0 && !isKnown[lineKind{sku: g.SKU}]
 		kind := lineKind{sku: g.SKU, isDiscount: isDiscount}
-		return itemID{kind: kind, number: g.Line, price: g.UnitPrice}, !namesBundle(g)
+		return itemID{kind: kind, number: g.Line, price: g.UnitPrice}, !namesBundle(g) && g.Quantity != 0
 	}
 	priced := func(i int) (itemID, bool) {
 		id, takesPart := sent(i)
@@ -66,8 +66,9 @@ func (m *matcher) identifyLines(given []event.Line, p *intake.Parked) []event.Li
 	for _, numbering := range numberings {
 		pairs.pairBy(sameNumber|samePrice, numbering, priced)
 	}
-	if !isFromShop { // the price of a return or cancellation may be a refund that equals another line's price by chance
+	if m.selectsByPrice(p.Kind) {
 		pairs.pairBy(samePrice, byDecision, priced)
+		mergePricedRows(given, candidates, pairs)
 	}
 	for _, numbering := range numberings {
 		pairs.pairBy(sameNumber, numbering, sent)
@@ -90,6 +91,22 @@ func (m *matcher) identifyLines(given []event.Line, p *intake.Parked) []event.Li
 		}
 	}
 	return slices.DeleteFunc(given, func(g event.Line) bool { return g.Quantity == 0 })
+}
+
+// mergePricedRows adds each unpaired row of an event to a row that has found a line with its SKU and price.
+func mergePricedRows(given []event.Line, candidates []candidate, pairs *pairing) {
+	paired := map[event.Line]*event.Line{}
+	for i, at := range pairs.partners {
+		if g := &given[i]; at != unpaired && g.UnitPrice > 0 && candidates[at].price == g.UnitPrice {
+			paired[event.Line{SKU: g.SKU, UnitPrice: g.UnitPrice, Decimals: g.Decimals}] = g
+		}
+	}
+	for i, at := range pairs.partners {
+		g := &given[i]
+		if to := paired[event.Line{SKU: g.SKU, UnitPrice: g.UnitPrice, Decimals: g.Decimals}]; at == unpaired && to != nil {
+			to.Quantity, g.Quantity = to.Quantity+g.Quantity, 0
+		}
+	}
 }
 
 // findStoredNumber returns the number by which [matcher.matchLines] finds the candidate for an event's SKU.

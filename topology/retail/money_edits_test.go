@@ -75,23 +75,30 @@ func TestDiscountThatIsReversedTwiceIsNotCancelled(t *testing.T) {
 	s.wantSums(steps, moneySums{"sold": 100 * state.One, "sales": 100 * state.One, "cancelled": 0})
 }
 
-func TestImportedCancellationKeepsAReversedDiscount(t *testing.T) {
-	s := openMoneyShop(t, feature.Newest, 1, true)
+func TestImportKeepsAReversedDiscount(t *testing.T) {
 	lines := pricePots(100, -100)
 	lines[0].Quantity = 2
 	pot := event.Line{Line: 1, SKU: "pot", Quantity: 1}
-	for _, row := range []event.OrderImported{
-		{Placed: &event.OrderPlaced{Order: "P", Channel: "own_store", Currency: "CNY", Lines: lines}},
-		{Returned: &event.ReturnReceived{Order: "P", Document: "R", Location: "S1", Lines: []event.Line{pot, lines[1]}}},
-		{Cancelled: &event.OrderCancelled{Order: "P", Lines: []event.Line{pot}}},
-	} {
-		row.Order = "P"
-		if _, err := s.Rig.Tell("order.imported", &row, operatortest.Envelope{Source: operators.ImportSource}); err != nil {
-			t.Fatal(err)
+	placed := &event.OrderPlaced{Order: "P", Channel: "own_store", Currency: "CNY", Lines: lines}
+	returned := &event.ReturnReceived{Order: "P", Document: "R", Location: "S1", Lines: []event.Line{pot, lines[1]}}
+	importWith := func(last event.OrderImported) *moneyShop {
+		s, envelope := openMoneyShop(t, feature.Newest, 1, true), operatortest.Envelope{Source: operators.ImportSource}
+		for _, row := range []event.OrderImported{{Placed: placed}, {Returned: returned}, last} {
+			row.Order = "P"
+			if _, err := s.Rig.Tell("order.imported", &row, envelope); err != nil {
+				t.Fatal(err)
+			}
+			s.tellDirective("clock +1s")
 		}
-		s.tellDirective("clock +1s")
+		return s
 	}
-	s.wantSums("an imported order", moneySums{"sales": 0, "returns": 0, "cancelled": 100 * state.One})
+	s := importWith(event.OrderImported{Cancelled: &event.OrderCancelled{Order: "P", Lines: []event.Line{pot}}})
+	s.wantSums("a cancelled unit", moneySums{"sales": 0, "returns": 0, "cancelled": 100 * state.One})
+
+	one := []event.Part{{Location: "S1", Quantity: 1}}
+	s = importWith(event.OrderImported{Placed: placed, Open: []event.OpenLine{{Shipped: one, Reserved: one}, {Shipped: one}}})
+	s.tellStep("ship")
+	s.wantSums("an open unit", moneySums{"sales": 100 * state.One, "returns": 0})
 }
 
 func TestUndoingAnEditedOrderLeavesNoSales(t *testing.T) {
