@@ -308,6 +308,8 @@ func (w *Orders) sellAtTill(location, sku string, units int64) {
 		back, r := pick(w.rand, lines), report{kind: "return.received"}
 		if back.Quantity < 0 || w.oneIn(5) {
 			back, r.refusal = event.Line{SKU: sku, Quantity: units + 3}, "return_exceeds" // unless it overtakes its receipt
+		} else if back.UnitPrice < 0 {
+			r.refusal = "receipt_unknown" // if it overtakes its receipt
 		}
 		back.Line = 1
 		e := &event.ReturnReceived{Document: w.newDocument(), Location: pick(w.rand, shopPlaces), Lines: []event.Line{back},
