@@ -33,6 +33,30 @@ async function confirm(page: Page, button: string) {
   await expect(page.getByRole("dialog")).toBeHidden();
 }
 
+test("an order shows its parcels and returns", async ({ page, rig }) => {
+  const { url } = await rig.startCluster(1);
+  await sendAll(url, [
+    { type: "location", location: "harbour", kind: "store", takes_returns: true },
+    { type: "stock.counted", sku: "lamp", location: "harbour", quantity: 9 },
+  ]);
+  await placeOrder(url, "lamps", { sku: "lamp", quantity: 3 });
+  const about = { order: "lamps", location: "harbour", lines: [{ line: 1, sku: "lamp", quantity: 1 }] };
+  await sendEvent(url, { ...about, type: "order.shipped", document: "P-1", carrier: "Post", tracking_number: markup });
+  await sendEvent(url, { ...about, type: "order.shipped", document: "P-2" });
+  await sendEvent(url, { ...about, type: "shipment.voided", document: "P-2" });
+  await sendEvent(url, { ...about, type: "return.received", document: "R-1", reason: "damaged" });
+  await sendEvent(url, { ...about, type: "return.received", document: "R-2" });
+  await signIn(page, url, "admin");
+  await openSection(page, "Orders");
+  await clickLink(page, "lamps");
+  await expect(findCard(page, "Shipments").getByRole("listitem")).toContainText([`Post ${markup}`, /voided.*P-2/is]);
+  await expect(findCard(page, "Returns of this order").getByRole("listitem")).toContainText([
+    /R-1.*damaged/is,
+    /Waiting for its shipment.*R-2/s,
+  ]);
+  await checkView(page);
+});
+
 test("the order desk works through the orders at risk", async ({ page, rig }) => {
   const { url } = await rig.startCluster(1);
   const places = Object.entries({ harbour: "1", hill: "2", market: "3.5", river: "7" });
