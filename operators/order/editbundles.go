@@ -1,6 +1,7 @@
 package order
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -32,7 +33,10 @@ func (list *editList) addBundle(sent *sentItem, partner, model *item) {
 	}
 	wanted := sent.resolved
 	if partner != nil && !partner.isRemoved() {
-		lines = partner.listParts()
+		// If the line for a rounding remainder is no longer needed, the other line must stay.
+		lines = slices.SortedStableFunc(slices.Values(partner.listParts()), func(a, b *orderrow.Line) int {
+			return cmp.Compare(b.Bundle.Each, a.Bundle.Each)
+		})
 		wanted = list.listKeptParts(sent, partner)
 	} else if model != nil && !hasSameGoods(model.listParts(), sent.resolved) {
 		recipe := orderrow.RepriceRecipe(list.rows, model.listParts(), sent.price, true)

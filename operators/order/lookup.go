@@ -64,7 +64,7 @@ func (o *reader) answerOrder(r operators.Reader, q *Question) (*orderrow.State, 
 		}
 		line := *l
 		line.Former, line.Parts = nil, slices.Clone(line.Parts) // only late shipments need the former ones
-		line.ReturnedShare, line.CountedShare, line.ReversedShare = 0, 0, 0
+		line.Shares = nil
 		for i := range line.Parts {
 			p := &line.Parts[i]
 			p.Attempt, p.Decision = p.DecidedBy(), 0

@@ -46,9 +46,9 @@ func (s *Spread) takeSalesCorrections(amount state.Decimal) (items []event.Stati
 	for i := 0; i < len(s.lines) && s.unit != 0; i++ {
 		l := &s.lines[i]
 		share := s.sold[i].DiscountOf(0, l.Shipped) + s.stranded.findShare(i)
-		if added := share - l.CountedShare; added != 0 {
+		if added := share - l.ReadShares().Counted; added != 0 {
 			items, amount = append(items, event.StatisticItem{SKU: l.SKU, Amount: -added, Discount: added}), amount+added
-			s.editLine(i, func(l *orderrow.Line) { l.CountedShare = share })
+			s.editShares(i, func(shares *orderrow.Shares) { shares.Counted = share })
 		}
 	}
 	if amount != 0 {
@@ -77,7 +77,7 @@ func (s *Spread) CountParcel(line, units, sign int64) (correction state.Decimal)
 	if isDiscount(l) {
 		discount = event.Amount(l.UnitPrice, units, l.Decimals)
 	} else if s.unit != 0 && discount != 0 {
-		s.editLine(at, func(l *orderrow.Line) { l.CountedShare += state.Decimal(sign) * discount })
+		s.editShares(at, func(shares *orderrow.Shares) { shares.Counted += state.Decimal(sign) * discount })
 	}
 	correction = -state.Decimal(sign) * discount
 	s.row.Counted += correction

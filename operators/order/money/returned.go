@@ -17,28 +17,27 @@ func (s *Spread) noteReturnedShares(lines []orderrow.Line, refund []trade.Refund
 	if s.unit == 0 {
 		return
 	}
-	reversed := map[int64]state.Decimal{} // by line
+	reversed := make([]state.Decimal, len(s.lines)) // for units that the buyer keeps
 	for i := range refund {
 		if l := &refund[i]; l.IsShare() {
-			reversed[s.lines[l.FindItem()].Line] -= l.Amount
+			reversed[l.FindItem()] -= l.Amount
 		}
 	}
-	addReversed := func(l *orderrow.Line) {
-		item := &s.sold[s.positions[l.Line]]
+	addReversed := func(at int, shares *orderrow.Shares) {
+		item := &s.sold[at]
 		kept := item.DiscountOf(item.Returned, item.Sold-item.Returned)
-		l.ReversedShare = max(l.ReversedShare, min(kept, l.ReversedShare+reversed[l.Line]))
-		delete(reversed, l.Line)
+		shares.Reversed, reversed[at] = max(shares.Reversed, min(kept, shares.Reversed+reversed[at])), 0
 	}
 	for i := range lines {
-		l, item := &lines[i], &s.sold[s.positions[lines[i].Line]]
-		added := item.DiscountOf(0, item.Returned) - l.ReturnedShare
-		l.ReturnedShare += added
-		l.ReversedShare = max(0, l.ReversedShare-added)
-		addReversed(l)
+		at, shares := s.positions[lines[i].Line], lines[i].ReadShares()
+		added := s.sold[at].DiscountOf(0, s.sold[at].Returned) - shares.Returned
+		shares.Returned, shares.Reversed = shares.Returned+added, max(0, shares.Reversed-added)
+		addReversed(at, &shares)
+		lines[i].SetShares(shares)
 	}
-	for i := range s.lines {
-		if reversed[s.lines[i].Line] != 0 {
-			s.editLine(i, addReversed)
+	for at := range reversed {
+		if reversed[at] != 0 {
+			s.editShares(at, func(shares *orderrow.Shares) { addReversed(at, shares) })
 		}
 	}
 }
@@ -70,7 +69,7 @@ func (s *Spread) keepReversedDiscounts() {
 	lost := make([]state.Decimal, len(s.lines))
 	for i := range s.lines {
 		item := &s.sold[i]
-		lost[i] = max(0, s.lines[i].ReversedShare-item.DiscountOf(item.Returned, item.Sold-item.Returned))
+		lost[i] = max(0, s.lines[i].ReadShares().Reversed-item.DiscountOf(item.Returned, item.Sold-item.Returned))
 		s.stranded.sum += lost[i]
 	}
 	s.stranded.sum = min(s.stranded.sum, excess) // an edit may have moved those shares to other units
@@ -99,7 +98,7 @@ func (s *Spread) addLapsed(amount state.Decimal) {
 // hasMovedReturnedShares reports whether the proration gives any returned units another share than their refund did.
 func (s *Spread) hasMovedReturnedShares() bool {
 	for i := range s.lines {
-		if l := &s.lines[i]; s.sold[i].DiscountOf(0, l.Returned) != l.ReturnedShare {
+		if l := &s.lines[i]; s.sold[i].DiscountOf(0, l.Returned) != l.ReadShares().Returned {
 			return true
 		}
 	}
@@ -123,7 +122,7 @@ func (s *Spread) keepReturnedShares() {
 	var rest state.Decimal
 	for _, i := range sold.SortForRounding(goods) {
 		item := &sold[i]
-		rest += item.DiscountOf(0, item.Sold) - s.lines[i].ReturnedShare
+		rest += item.DiscountOf(0, item.Sold) - s.lines[i].ReadShares().Returned
 		shares = append(shares, max(0, item.DiscountOf(item.Returned, item.Sold-item.Returned)))
 		item.Quantity = item.Sold
 		prices = append(prices, item.PriceOf(item.Returned, item.Sold-item.Returned))
@@ -131,7 +130,7 @@ func (s *Spread) keepReturnedShares() {
 	shares = divideWithin(max(0, rest), shares, prices, s.unit)
 	for k, i := range goods {
 		item := &sold[i]
-		item.Fixed, item.FixedPaid = item.Returned, item.PriceOf(0, item.Returned)-s.lines[i].ReturnedShare
+		item.Fixed, item.FixedPaid = item.Returned, item.PriceOf(0, item.Returned)-s.lines[i].ReadShares().Returned
 		item.Paid = item.FixedPaid + prices[k] - shares[k]
 		rest -= shares[k]
 	}

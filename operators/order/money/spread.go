@@ -161,10 +161,12 @@ func (s *Spread) storeRow() {
 	}
 }
 
-// editLine changes the stored line at a position. The spread's own copy stays as it was loaded.
-func (s *Spread) editLine(at int, edit func(*orderrow.Line)) {
+// editShares changes the stored line at a position. The spread's own copy stays as it was loaded.
+func (s *Spread) editShares(at int, edit func(*orderrow.Shares)) {
 	l, _ := s.rows.ReadLine(s.lines[at].Line)
-	edit(&l)
+	shares := l.ReadShares()
+	edit(&shares)
+	l.SetShares(shares)
 	s.rows.SetLine(&l)
 }
 

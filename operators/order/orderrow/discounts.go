@@ -46,3 +46,26 @@ func (p *Proration) mostBytes() int {
 	}
 	return n
 }
+
+// Shares is what a line remembers of the order's discounts. Package money keeps it.
+type Shares struct {
+	Returned state.Decimal `v:"returned"` // that the returned units had when they were refunded
+	Counted  state.Decimal `v:"counted"`  // that the sales reports have for the line
+	Reversed state.Decimal `v:"reversed"` // that returns have reversed for units which have not come back
+}
+
+// ReadShares returns a copy of the line's shares.
+func (l *Line) ReadShares() Shares {
+	if l.Shares == nil {
+		return Shares{}
+	}
+	return *l.Shares
+}
+
+// SetShares replaces the line's shares, which the stored row and other copies of the line may refer to.
+func (l *Line) SetShares(s Shares) {
+	l.Shares = nil
+	if s != (Shares{}) {
+		l.Shares = new(s)
+	}
+}

@@ -44,12 +44,8 @@ type Line struct {
 	// The line's number in the newest version, if it differs.
 	SentAs int64 `v:"sent_as" since:"feature.LineIdentity" rare:"true"`
 
-	// The discount share that the returned units had when they were refunded. Only an order with a [Proration] keeps it.
-	ReturnedShare state.Decimal `v:"returned_share" since:"feature.MinorUnits" rare:"true"`
-	// The discount share that the sales reports have for the line. Only such an order keeps it.
-	CountedShare state.Decimal `v:"counted_share" since:"feature.MinorUnits" rare:"true"`
-	// The discount that returns have reversed for units which have not come back. Only such an order keeps it.
-	ReversedShare state.Decimal `v:"reversed_share" since:"feature.MinorUnits" rare:"true"`
+	// Only an order with a [Proration] keeps them. Use [Line.ReadShares] and [Line.SetShares].
+	Shares *Shares `v:"shares" since:"feature.MinorUnits" rare:"true"`
 }
 
 // TakeFailed takes up to units from the failed ones, and returns how many.

@@ -32,7 +32,7 @@ func (s *Small) maxBytes() int {
 			l.MostFailed|l.SentAs != 0 {
 			n += partBytes(l.Replaces, "")
 		}
-		if l.ReturnedShare|l.CountedShare|l.ReversedShare != 0 {
+		if l.Shares != nil {
 			n += partBytes("", "")
 		}
 		if l.Bundle != nil {

@@ -140,6 +140,20 @@ func (x *Proration) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Shares) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(int64(x.Returned)).Int(int64(x.Counted)).Int(int64(x.Reversed)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int((*int64)(&x.Returned)).Int((*int64)(&x.Counted)).Int((*int64)(&x.Reversed))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Decimal("returned", &x.Returned)
+		v.Decimal("counted", &x.Counted)
+		v.Decimal("reversed", &x.Reversed)
+	}
+}
+
 func (x *Shipment) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).String(x.Document).String(x.State).Int(int64(x.At)).String(x.Location).String(x.Store).Int(int64(x.VoidedAt)).String(x.Carrier).
@@ -337,20 +351,20 @@ func (x *Line) Visit(v state.Visitor) {
 		if e.Level() >= feature.Decimals {
 			e.End(e.Fields(1).Int(x.Decimals))
 		}
-		if e.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
+		if e.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.Shares != nil) {
 			e.End(e.Fields(6).Bool(x.WithoutStock).Int(x.Unshipped).Optional(e, x.Bundle != nil, x.Bundle).Int(x.Excess).Int(x.Substituted).String(x.Replaces))
 		}
-		if e.Level() >= feature.Deadlines && (x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
+		if e.Level() >= feature.Deadlines && (x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.Shares != nil) {
 			e.End(e.Fields(1).Int(int64(x.SupplyDue)))
 		}
-		if e.Level() >= feature.TradeJournal && (x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
+		if e.Level() >= feature.TradeJournal && (x.MostFailed != 0 || x.SentAs != 0 || x.Shares != nil) {
 			e.End(e.Fields(1).Int(x.MostFailed))
 		}
-		if e.Level() >= feature.LineIdentity && (x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
+		if e.Level() >= feature.LineIdentity && (x.SentAs != 0 || x.Shares != nil) {
 			e.End(e.Fields(1).Int(x.SentAs))
 		}
-		if e.Level() >= feature.MinorUnits && (x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
-			e.End(e.Fields(3).Int(int64(x.ReturnedShare)).Int(int64(x.CountedShare)).Int(int64(x.ReversedShare)))
+		if e.Level() >= feature.MinorUnits && (x.Shares != nil) {
+			e.End(e.Fields(1).Optional(e, x.Shares != nil, x.Shares))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(12).Int(&x.Line).String(&x.SKU).Int(&x.Quantity).Int((*int64)(&x.UnitPrice)).Int(&x.Waiting).Int(&x.Backordered).Int(&x.Failed).Int(&x.Cancelled).
@@ -375,7 +389,7 @@ func (x *Line) Visit(v state.Visitor) {
 			d.Fields(1).Int(&x.SentAs)
 		}
 		if d.Level() >= feature.MinorUnits && d.VisitsRare(false) {
-			d.Fields(3).Int((*int64)(&x.ReturnedShare)).Int((*int64)(&x.CountedShare)).Int((*int64)(&x.ReversedShare))
+			state.VisitOptional(v, "shares", &x.Shares)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(114+len(x.SKU)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }).
@@ -383,20 +397,20 @@ func (x *Line) Visit(v state.Visitor) {
 		if b.Level() >= feature.Decimals {
 			b.Add(9)
 		}
-		if b.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
+		if b.Level() >= feature.Bundles && (x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.Shares != nil) {
 			b.Add(38+len(x.Replaces)).AddStruct(x.Bundle != nil, x.Bundle)
 		}
-		if b.Level() >= feature.Deadlines && (x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
+		if b.Level() >= feature.Deadlines && (x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.Shares != nil) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.TradeJournal && (x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
+		if b.Level() >= feature.TradeJournal && (x.MostFailed != 0 || x.SentAs != 0 || x.Shares != nil) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.LineIdentity && (x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
+		if b.Level() >= feature.LineIdentity && (x.SentAs != 0 || x.Shares != nil) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.MinorUnits && (x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
-			b.Add(27)
+		if b.Level() >= feature.MinorUnits && (x.Shares != nil) {
+			b.Add(5).AddStruct(x.Shares != nil, x.Shares)
 		}
 	} else {
 		v.Int("line", &x.Line)
@@ -416,7 +430,7 @@ func (x *Line) Visit(v state.Visitor) {
 		if v.Level() >= feature.Decimals {
 			v.Int("decimals", &x.Decimals)
 		}
-		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
+		if v.Level() >= feature.Bundles && state.VisitsRare(v, x.WithoutStock || x.Unshipped != 0 || x.Bundle != nil || x.Excess != 0 || x.Substituted != 0 || x.Replaces != "" || x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.Shares != nil) {
 			v.Bool("without_stock", &x.WithoutStock)
 			v.Int("unshipped", &x.Unshipped)
 			state.VisitOptional(v, "bundle", &x.Bundle)
@@ -424,19 +438,17 @@ func (x *Line) Visit(v state.Visitor) {
 			v.Int("substituted", &x.Substituted)
 			v.String("replaces", &x.Replaces)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.SupplyDue != 0 || x.MostFailed != 0 || x.SentAs != 0 || x.Shares != nil) {
 			v.Time("supply_due", &x.SupplyDue)
 		}
-		if v.Level() >= feature.TradeJournal && state.VisitsRare(v, x.MostFailed != 0 || x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
+		if v.Level() >= feature.TradeJournal && state.VisitsRare(v, x.MostFailed != 0 || x.SentAs != 0 || x.Shares != nil) {
 			v.Int("most_failed", &x.MostFailed)
 		}
-		if v.Level() >= feature.LineIdentity && state.VisitsRare(v, x.SentAs != 0 || x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
+		if v.Level() >= feature.LineIdentity && state.VisitsRare(v, x.SentAs != 0 || x.Shares != nil) {
 			v.Int("sent_as", &x.SentAs)
 		}
-		if v.Level() >= feature.MinorUnits && state.VisitsRare(v, x.ReturnedShare != 0 || x.CountedShare != 0 || x.ReversedShare != 0) {
-			v.Decimal("returned_share", &x.ReturnedShare)
-			v.Decimal("counted_share", &x.CountedShare)
-			v.Decimal("reversed_share", &x.ReversedShare)
+		if v.Level() >= feature.MinorUnits && state.VisitsRare(v, x.Shares != nil) {
+			state.VisitOptional(v, "shares", &x.Shares)
 		}
 	}
 }
