@@ -231,11 +231,12 @@ const (
 // Beyond: The units are sourced one last time, and cannot be backordered again.
 const WaitLifetime = 92 * state.Day
 
-// MaxRounds bounds the rounds of an attempt.
+// MaxRounds bounds the rounds of an attempt. A round is lost only if another order wins its units. With too few rounds,
+// orders that race for the last units of nearby stores would fail although a warehouse has plenty.
 //
 // Limit (orders): Tries (rounds) per sourcing attempt when competing orders reserve the stock first.
 // Beyond (refusal): The order keeps the units that it reserved. The decision lists the unallocated units with a reason.
-const MaxRounds = 3
+const MaxRounds = 12
 
 // ReturnKey is the order, or for a return without one its document.
 func ReturnKey(e *event.ReturnReceived) string { return cmp.Or(e.Order, e.Document) }

@@ -106,6 +106,34 @@ func TestRaceHasOneWinner(t *testing.T) {
 	}
 }
 
+// Orders that race for the last units of cheap stores end up at the depot instead of failing.
+func TestLosersOfRacesAreServedElsewhere(t *testing.T) {
+	const racers = 10
+	plan := retailPlan(t)
+	for seed := range uint64(100) {
+		n := newNetwork(plan, seed)
+		for i := range racers {
+			location, units := fmt.Sprint("store-", i), int64(1)
+			if i == racers-2 {
+				location, units = "depot", 100
+			}
+			n.Tell("location", &event.Location{Location: location, ShippingCost: state.Decimal(i) * state.One})
+			n.Tell("stock.counted", &event.StockCounted{SKU: "A", Location: location, Pool: "store", Quantity: units})
+		}
+		n.Settle()
+		for i := range racers {
+			n.Tell("order.placed", newOrder(fmt.Sprint("O", i), event.Line{SKU: "A", Quantity: 1}))
+		}
+		n.Settle()
+		n.verify(t, seed)
+		for i := range racers {
+			if l := n.line(t, fmt.Sprint("O", i), 1); l.Reserved() != 1 {
+				t.Fatalf("seed %d: order O%d has %d units; want 1", seed, i, l.Reserved())
+			}
+		}
+	}
+}
+
 // Whatever the interleaving, of orders that want a place's last parcel of today one goes
 // tomorrow.
 func TestLastParcelOfToday(t *testing.T) {

@@ -25,6 +25,9 @@ const maxHeldLines = 2_000
 func listLimits(current limits) (byLevel [math.MaxUint8 + 1]limits) {
 	for level := range byLevel {
 		l := current
+		if level < feature.WholeOrders {
+			l.rounds = 3
+		}
 		if level < feature.LargeShipments {
 			l.heldLines, l.removedParts, l.raised = maxHeldLines, 0, raisedLimits{}
 			l.keptLines, l.handedBytes = math.MaxInt, math.MaxInt

@@ -43,7 +43,7 @@ type limits struct {
 	wholeLines, recordRoom                          int // of a published record
 	changeRoom, deliveriesPerRow                    int // of a row
 	joinedBytes, releasedParts                      int // of a message
-	quantity                                        int64
+	quantity, rounds                                int64
 	worth                                           state.WideDecimal
 	raised                                          raisedLimits
 }
@@ -58,7 +58,7 @@ var limitsByLevel = listLimits(limits{
 	wholeLines: alwaysFit, recordRoom: recordRoom,
 	changeRoom: changeRoom, deliveriesPerRow: deliveriesPerRow,
 	joinedBytes: maxJoinedBytes, releasedParts: math.MaxInt,
-	quantity: event.MaxQuantity, worth: maxWorth.Widen(),
+	quantity: event.MaxQuantity, rounds: MaxRounds, worth: maxWorth.Widen(),
 	raised: raisedLimits{maxEffects, maxWideRowBytes, maxKeptLines, maxSearchResources},
 })
 

@@ -214,7 +214,7 @@ func (sg *saga) applyHoldAnswer(row string, e *event.HoldAnswered) bool {
 func (sg *saga) advanceRound(row string) {
 	sg.head.Pending--
 	switch {
-	case sg.head.Round > 1 && sg.head.Refused > 0 && sg.head.Round < MaxRounds:
+	case sg.head.Round > 1 && sg.head.Refused > 0 && sg.head.Round < sg.limits().rounds:
 		sg.steps.Set(sg.c, timerStep, sg.c.LogTime())
 	case sg.head.Round > 1:
 		sg.claimNext(row)
@@ -226,7 +226,7 @@ func (sg *saga) advanceRound(row string) {
 // endRound decides, or retries if a claim was refused and rounds are left or the attempt's policy
 // is no longer kept.
 func (sg *saga) endRound() {
-	if sg.head.Refused > 0 && sg.head.Round < MaxRounds || sg.planner.isPolicyDropped() {
+	if sg.head.Refused > 0 && sg.head.Round < sg.limits().rounds || sg.planner.isPolicyDropped() {
 		sg.requester.releaseClaims(orderrow.ResourceGranted)
 		sg.nextRound()
 		return
