@@ -42,6 +42,11 @@ func (pk *Parking) PutBack(c operators.Context, firstRow string) {
 	first, _ := pk.Rows.Get(c, firstRow)
 	first.Told = false
 	pk.Rows.Set(c, firstRow, first)
+	pk.interruptStep(c)
+}
+
+// interruptStep makes the further events of a running step wait for the next step.
+func (pk *Parking) interruptStep(c operators.Context) {
 	if step, isStepping := pk.Steps.Get(c, ""); isStepping {
 		step.Interrupted = true
 		pk.Steps.Set(c, "", step)

@@ -62,5 +62,6 @@ func (pk *Parking) ResumeReturn(c operators.Context, event string) {
 	first.IsSetAside, first.Since = false, c.LogTime()
 	pk.Rows.Set(c, event+firstChunk, first)
 	pk.OrphanTimer.Clear(c, event)
+	pk.interruptStep(c) // later events must not pass it
 	pk.ResumeParked(c)
 }
