@@ -61,7 +61,7 @@ func (c *call) listLimitedParcels() (locations []string) {
 }
 
 // opensParcelForBackorders reports whether a later decision has a parcel at a location with a daily capacity, while
-// other lines wait for supply. If one of those has been woken meanwhile, its own decision reports that instead.
+// other lines wait for supply.
 func (d *decision) opensParcelForBackorders() bool {
 	if d.head.Attempt == 1 || !d.head.Backorder || d.level < feature.WholeOrders {
 		return false
@@ -70,10 +70,18 @@ func (d *decision) opensParcelForBackorders() bool {
 		at := d.shared.Locations.Get(d.c, d.market.Places[k].Location)
 		return at != nil && at.DailyCapacity > 0
 	})
-	if opens {
-		d.parking.ScanWaiting(d.c, func(_ string, p *intake.Parked) { opens = opens && p.Kind != intake.KindReady })
-	}
 	return opens && slices.ContainsFunc(d.rows.ListLines(nil), func(l *orderrow.Line) bool { return l.Backordered > 0 })
+}
+
+// listWoken returns the lines whose supply is parked. Their SKUs would take a request for the report of their decision.
+func listWoken(c operators.Context, parking *intake.Parking) map[int64]bool {
+	woken := map[int64]bool{}
+	parking.ScanWaiting(c, func(_ string, p *intake.Parked) {
+		if p.Kind == intake.KindReady {
+			woken[p.Lines[0].Line] = true
+		}
+	})
+	return woken
 }
 
 // listFullDays returns the capacities that the running attempt has found used up, for one of its SKUs.

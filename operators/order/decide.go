@@ -356,7 +356,7 @@ func (d *decision) finishAttempt(expires, due state.Time) {
 		d.AskBackorder.Emit(d.c, d.waiting[i].SKU, &d.waiting[i])
 	}
 	if d.opensParcelForBackorders() { // their SKUs must hear of it, and the parked events follow then
-		d.Resume.Emit(d.c, d.c.Key(), &Resumed{Row: resumeRest})
+		d.Resume.Emit(d.c, d.c.Key(), &Resumed{Row: resumeTerms})
 		return
 	}
 	d.parking.ResumeParked(d.c)

@@ -8,7 +8,7 @@ import "anabranch.dev/state"
 // Limit (retention): An order that arrived late and is short of stock, while it waits for stock events that may also be
 // late. Late means that the order's record is 2 seconds to 1 hour behind log time (the cluster's clock).
 // Beyond: The order is sourced from the stock that is then available. An order does not wait if competing orders took
-// the stock in all three of its reservation tries.
+// the stock in all of its reservation tries.
 const delayedWait = 5 * state.Second
 
 // postponeAttempt takes back an attempt that has no open claims. The step timer leads on to [saga.resumeAttempt].

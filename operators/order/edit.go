@@ -142,8 +142,7 @@ func (ed *editor) listEdits(p *intake.Parked) ([]lineEdit, error) {
 	case cancelled && p.Edit.Reopen:
 		ed.reopenLines(lines, p)
 	case cancelled && ed.level >= feature.LineIdentity && ed.isPartlyShipped():
-		log := ed.matcher.documentLog // it also has the cancellations that are parked behind this version
-		isClosed = p.Time < log.LatestCancellation(ed.c) && !log.Parking.HasCancellation(ed.c)
+		isClosed = p.Edit.IsLate
 	case cancelled:
 		return nil, operators.Rejectf(CodeOrderCancelled, "nothing is left to edit")
 	}

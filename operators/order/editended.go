@@ -27,6 +27,24 @@ func (e *lineEdit) countAdded() int64 {
 	return max(0, e.want.Quantity-e.line.Quantity)
 }
 
+// describePart is [lineEdit.describeGoods] with the number of the line's bundle.
+func (e *lineEdit) describePart(by evidence) itemID {
+	part := e.describeGoods().reduceTo(by)
+	part.number = e.sentAs
+	return part
+}
+
+// sumEach returns the units per bundle of each part. A rounding remainder may spread a part over two lines.
+func sumEach(edits []lineEdit, by evidence) map[itemID]int64 {
+	each := map[itemID]int64{}
+	for i := range edits {
+		if e := &edits[i]; e.want.Bundle != nil {
+			each[e.describePart(by)] += e.want.Bundle.Each
+		}
+	}
+	return each
+}
+
 // keepShipped raises wanted quantities to what has shipped. That excess counts towards the other lines that may mean
 // the same units. The lines note what is left of the excess.
 func keepShipped(edits []lineEdit) {
@@ -43,10 +61,18 @@ func keepShipped(edits []lineEdit) {
 		for i := range edits {
 			pools[edits[i].describeGoods().reduceTo(by)] += max(0, offered(&edits[i].line, excess[i]))
 		}
+		each, bundles := sumEach(edits, by), map[itemID]int64{}
 		for i := range edits {
 			e := &edits[i]
 			goods := e.describeGoods().reduceTo(by)
-			taken[goods] += orderrow.TakeUnits(&e.want.Quantity, min(pools[goods]-taken[goods], room(e)))
+			units := pools[goods] - taken[goods]
+			if part := e.describePart(by); e.want.Bundle != nil && each[part] > e.want.Bundle.Each {
+				if _, isKnown := bundles[part]; !isKnown { // the bundle's lines of this SKU must lose equally many bundles
+					bundles[part] = units / each[part]
+				}
+				units = bundles[part] * e.want.Bundle.Each
+			}
+			taken[goods] += orderrow.TakeUnits(&e.want.Quantity, min(units, room(e)))
 		}
 		for i := range edits {
 			goods := edits[i].describeGoods().reduceTo(by)

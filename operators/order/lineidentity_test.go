@@ -182,6 +182,8 @@ func TestEditKeepsEachLine(t *testing.T) {
 			"trio/cup@10.33 open=2 cancelled=2, trio/cup@10.34 open=1 cancelled=1, trio/cup@20 shipped=3"},
 		{"bundles merged at a new price", "place 1 trio 1@60, 2 trio 1@30; ship 1 trio 1@0; edit 2 trio 2@31",
 			"trio/cup@10.33 open=2, trio/cup@10.34 open=1, trio/cup@20 shipped=3"},
+		{"bundles merged and added", "place 1 trio 1@60, 2 trio 1@30; ship 1 trio 1@0; edit 2 trio 3@31",
+			"trio/cup@10.33 open=4, trio/cup@10.34 open=2, trio/cup@20 shipped=3"},
 		{"a price selects one line for two rows", "place 1 cup 1@10, 2 cup 2@20; ship 1 cup 1@20, 2 cup 1@20",
 			"cup@10 open=1, cup@20 shipped=2"},
 		{"equal line inserted", "place 1 cup 3@10, 2 cup 1@10; cancel 1 cup 3@0; edit 1 cup 2@10, 2 cup 3@10, 3 cup 1@10",

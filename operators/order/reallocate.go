@@ -226,11 +226,11 @@ func (ra *reallocator) stopWaiting() {
 	ra.saga.scheduleAttempt()
 }
 
-// askBackorders asks for every line that waits.
-func (ra *reallocator) askBackorders() {
+// askBackorders asks for every line that waits, except the skipped ones.
+func (ra *reallocator) askBackorders(skipped map[int64]bool) {
 	var terms *event.BackorderTerms
 	for _, l := range ra.rows.ListLines(nil) {
-		if l.Backordered > 0 {
+		if l.Backordered > 0 && !skipped[l.Line] {
 			terms = ra.describeWait(ra.rejections, l.SKU, terms)
 			ra.AskBackorder.Emit(ra.c, l.SKU, &event.BackorderRequested{Order: ra.c.Key(), SKU: l.SKU, Line: l.Line, Quantity: l.Backordered, Terms: terms})
 		}

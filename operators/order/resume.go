@@ -20,6 +20,7 @@ type Resumed struct {
 // Deferred work.
 const (
 	resumeRest  = ""      // request backorders and resume parked events
+	resumeTerms = "terms" // likewise, but not for the lines that have been woken
 	resumeBegin = "begin" // the next attempt
 	resumeEnd   = "end"   // follows the parked events of a step; see intake.Step
 )
@@ -68,9 +69,13 @@ const maxResumedLines = 256
 // resumeWork continues the work that an earlier call deferred.
 func (o *Allocation) resumeWork(c operators.Context, e *Resumed) error {
 	switch e.Row {
-	case resumeRest:
+	case resumeRest, resumeTerms:
+		var woken map[int64]bool
+		if e.Row == resumeTerms {
+			woken = listWoken(c, &o.parking)
+		}
 		order, _ := o.openOrder(c)
-		order.reallocator.askBackorders()
+		order.reallocator.askBackorders(woken)
 		o.parking.ResumeParked(c)
 		return nil
 	case resumeBegin:

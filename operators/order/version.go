@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strconv"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
@@ -149,6 +150,7 @@ func (vl *versionLog) recordNewest(r *repeat) *intake.Parked {
 	v.Removed = r.newest.Removed
 	vl.versions.Set(vl.c, orderrow.VersionKey, v)
 	edit := &terms.ParkedEdit{Number: v.Edits, Reopen: r.Reopens(), IsDelayed: operators.IsDelayed(vl.c)}
+	edit.IsLate = vl.level >= feature.LineIdentity && v.Time < vl.documentLog.LatestCancellation(vl.c)
 	edit.StoreTerms(&r.terms)
 	return &intake.Parked{Kind: intake.KindEdited, Time: v.Time, Document: "edit " + strconv.FormatInt(v.Edits, 10), Lines: r.terms.Lines, Edit: edit}
 }

@@ -53,7 +53,7 @@ func (known *capacity) weighWake(isProbe, isRival bool) int {
 		return stepWakes
 	case known.isAnyFull: // its order may ask every stocked place for several days, and report them all
 		return stepWakes
-	case isRival: // the orders may all prefer one shelf, and have only three rounds to give way to each other
+	case isRival: // the orders may all prefer one shelf, and have only a few rounds to give way to each other
 		return stepWakes / 2
 	}
 	return 1

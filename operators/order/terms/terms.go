@@ -144,6 +144,9 @@ type ParkedEdit struct {
 	LocationGroup string `v:"location_group" since:"feature.LocationGroups" rare:"true"`
 
 	IsDelayed bool `v:"delayed" since:"feature.DelayedOrders" rare:"true"` // its record was, so its attempt may wait for stock
+
+	// IsLate says that the edit arrived after a cancellation with a later time.
+	IsLate bool `v:"late" since:"feature.LineIdentity" rare:"true"`
 }
 
 // StoreTerms writes the terms that an edit replaces. Its lines are those of the parked event.

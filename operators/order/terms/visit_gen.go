@@ -11,14 +11,17 @@ import (
 func (x *ParkedEdit) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Int(x.Number).Optional(e, x.Destination != nil, x.Destination).Int(int64(x.PromisedBy)).Bool(x.Backorder))
-		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.LocationGroup != "" || x.IsDelayed) {
+		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.LocationGroup != "" || x.IsDelayed || x.IsLate) {
 			e.End(e.Fields(4).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).Bool(x.Reopen))
 		}
-		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IsDelayed) {
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IsDelayed || x.IsLate) {
 			e.End(e.Fields(1).String(x.LocationGroup))
 		}
-		if e.Level() >= feature.DelayedOrders && (x.IsDelayed) {
+		if e.Level() >= feature.DelayedOrders && (x.IsDelayed || x.IsLate) {
 			e.End(e.Fields(1).Bool(x.IsDelayed))
+		}
+		if e.Level() >= feature.LineIdentity && (x.IsLate) {
+			e.End(e.Fields(1).Bool(x.IsLate))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Int(&x.Number)
@@ -34,15 +37,21 @@ func (x *ParkedEdit) Visit(v state.Visitor) {
 		if d.Level() >= feature.DelayedOrders && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.IsDelayed)
 		}
+		if d.Level() >= feature.LineIdentity && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsLate)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(24).AddStruct(x.Destination != nil, x.Destination)
-		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.LocationGroup != "" || x.IsDelayed) {
+		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.LocationGroup != "" || x.IsDelayed || x.IsLate) {
 			b.Add(16+len(x.Service)+len(x.Reservation)).AddStruct(x.Pickup != nil, x.Pickup)
 		}
-		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IsDelayed) {
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IsDelayed || x.IsLate) {
 			b.Add(5 + len(x.LocationGroup))
 		}
-		if b.Level() >= feature.DelayedOrders && (x.IsDelayed) {
+		if b.Level() >= feature.DelayedOrders && (x.IsDelayed || x.IsLate) {
+			b.Add(1)
+		}
+		if b.Level() >= feature.LineIdentity && (x.IsLate) {
 			b.Add(1)
 		}
 	} else {
@@ -50,17 +59,20 @@ func (x *ParkedEdit) Visit(v state.Visitor) {
 		state.VisitOptional(v, "destination", &x.Destination)
 		v.Time("promised_by", &x.PromisedBy)
 		v.Bool("backorder", &x.Backorder)
-		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.LocationGroup != "" || x.IsDelayed) {
+		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.LocationGroup != "" || x.IsDelayed || x.IsLate) {
 			state.VisitOptional(v, "pickup", &x.Pickup)
 			v.String("service", &x.Service)
 			v.String("reservation", &x.Reservation)
 			v.Bool("reopen", &x.Reopen)
 		}
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IsDelayed) {
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IsDelayed || x.IsLate) {
 			v.String("location_group", &x.LocationGroup)
 		}
-		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed) {
+		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed || x.IsLate) {
 			v.Bool("delayed", &x.IsDelayed)
+		}
+		if v.Level() >= feature.LineIdentity && state.VisitsRare(v, x.IsLate) {
+			v.Bool("late", &x.IsLate)
 		}
 	}
 }
