@@ -75,12 +75,19 @@ func (d *decision) opensParcelForBackorders() bool {
 
 // listWoken returns the lines whose supply is parked. Their SKUs would take a request for the report of their decision.
 func listWoken(c operators.Context, parking *intake.Parking) map[int64]bool {
-	woken := map[int64]bool{}
-	parking.ScanWaiting(c, func(_ string, p *intake.Parked) {
+	var events []string
+	parking.ScanWaiting(c, func(event string, p *intake.Parked) {
 		if p.Kind == intake.KindReady {
-			woken[p.Lines[0].Line] = true
+			events = append(events, event)
 		}
 	})
+	woken := map[int64]bool{}
+	for _, event := range events {
+		p, _ := parking.LoadParked(c, event)
+		for _, l := range p.Lines {
+			woken[l.Line] = true
+		}
+	}
 	return woken
 }
 

@@ -142,7 +142,8 @@ func (ed *editor) listEdits(p *intake.Parked) ([]lineEdit, error) {
 	case cancelled && p.Edit.Reopen:
 		ed.reopenLines(lines, p)
 	case cancelled && ed.level >= feature.LineIdentity && ed.isPartlyShipped():
-		isClosed = p.Edit.IsLate
+		log := ed.matcher.documentLog // a redriven edit may have become late since it arrived
+		isClosed = p.Edit.IsLate || p.Time < log.LatestCancellation(ed.c) && !log.Parking.HasCancellation(ed.c)
 	case cancelled:
 		return nil, operators.Rejectf(CodeOrderCancelled, "nothing is left to edit")
 	}

@@ -27,22 +27,37 @@ func (e *lineEdit) countAdded() int64 {
 	return max(0, e.want.Quantity-e.line.Quantity)
 }
 
-// describePart is [lineEdit.describeGoods] with the number of the line's bundle.
-func (e *lineEdit) describePart(by evidence) itemID {
-	part := e.describeGoods().reduceTo(by)
-	part.number = e.sentAs
-	return part
-}
-
-// sumEach returns the units per bundle of each part. A rounding remainder may spread a part over two lines.
-func sumEach(edits []lineEdit, by evidence) map[itemID]int64 {
-	each := map[itemID]int64{}
+// listSplitParts returns the wanted lines of each bundle's part that a rounding remainder has spread over two lines.
+func listSplitParts(edits []lineEdit, by evidence) (parts [][]*lineEdit) {
+	first := map[itemID]*lineEdit{}
 	for i := range edits {
-		if e := &edits[i]; e.want.Bundle != nil {
-			each[e.describePart(by)] += e.want.Bundle.Each
+		e := &edits[i]
+		part := e.describeGoods().reduceTo(by)
+		part.number = e.sentAs
+		switch {
+		case e.want.Bundle == nil:
+		case first[part] == nil:
+			first[part] = e
+		default:
+			parts = append(parts, []*lineEdit{first[part], e})
+			delete(first, part)
 		}
 	}
-	return each
+	return parts
+}
+
+// takeBundles lowers the wanted quantities of a part's lines by equally many bundles. It takes at most some units, and
+// returns how many.
+func takeBundles(part []*lineEdit, units int64, room func(*lineEdit) int64) int64 {
+	bundles, each := units, int64(0)
+	for _, e := range part {
+		bundles, each = min(bundles, max(0, room(e))/e.want.Bundle.Each), each+e.want.Bundle.Each
+	}
+	bundles = min(bundles, units/each)
+	for _, e := range part {
+		e.want.Quantity -= bundles * e.want.Bundle.Each
+	}
+	return bundles * each
 }
 
 // keepShipped raises wanted quantities to what has shipped. That excess counts towards the other lines that may mean
@@ -61,18 +76,14 @@ func keepShipped(edits []lineEdit) {
 		for i := range edits {
 			pools[edits[i].describeGoods().reduceTo(by)] += max(0, offered(&edits[i].line, excess[i]))
 		}
-		each, bundles := sumEach(edits, by), map[itemID]int64{}
+		for _, part := range listSplitParts(edits, by) {
+			goods := part[0].describeGoods().reduceTo(by)
+			taken[goods] += takeBundles(part, pools[goods]-taken[goods], room)
+		}
 		for i := range edits {
 			e := &edits[i]
 			goods := e.describeGoods().reduceTo(by)
-			units := pools[goods] - taken[goods]
-			if part := e.describePart(by); e.want.Bundle != nil && each[part] > e.want.Bundle.Each {
-				if _, isKnown := bundles[part]; !isKnown { // the bundle's lines of this SKU must lose equally many bundles
-					bundles[part] = units / each[part]
-				}
-				units = bundles[part] * e.want.Bundle.Each
-			}
-			taken[goods] += orderrow.TakeUnits(&e.want.Quantity, min(units, room(e)))
+			taken[goods] += orderrow.TakeUnits(&e.want.Quantity, min(pools[goods]-taken[goods], room(e)))
 		}
 		for i := range edits {
 			goods := edits[i].describeGoods().reduceTo(by)
