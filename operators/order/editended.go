@@ -1,6 +1,9 @@
 package order
 
 import (
+	"cmp"
+	"slices"
+
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
@@ -27,22 +30,23 @@ func (e *lineEdit) countAdded() int64 {
 	return max(0, e.want.Quantity-e.line.Quantity)
 }
 
-// listSplitParts returns the wanted lines of each bundle's part that a rounding remainder has spread over two lines.
-func listSplitParts(edits []lineEdit, by evidence) (parts [][]*lineEdit) {
-	first := map[itemID]*lineEdit{}
+// listWantedParts returns the wanted lines of each part of each bundle, by the bundles' numbers. A part has two lines if
+// one unit takes a rounding remainder.
+func listWantedParts(edits []lineEdit, by evidence) (parts [][]*lineEdit) {
+	positions := map[itemID]int{}
 	for i := range edits {
 		e := &edits[i]
+		if e.want.Bundle == nil {
+			continue
+		}
 		part := e.describeGoods().reduceTo(by)
 		part.number = e.sentAs
-		switch {
-		case e.want.Bundle == nil:
-		case first[part] == nil:
-			first[part] = e
-		default:
-			parts = append(parts, []*lineEdit{first[part], e})
-			delete(first, part)
+		if _, isKnown := positions[part]; !isKnown {
+			positions[part], parts = len(parts), append(parts, nil)
 		}
+		parts[positions[part]] = append(parts[positions[part]], e)
 	}
+	slices.SortStableFunc(parts, func(a, b []*lineEdit) int { return cmp.Compare(a[0].sentAs, b[0].sentAs) })
 	return parts
 }
 
@@ -76,7 +80,7 @@ func keepShipped(edits []lineEdit) {
 		for i := range edits {
 			pools[edits[i].describeGoods().reduceTo(by)] += max(0, offered(&edits[i].line, excess[i]))
 		}
-		for _, part := range listSplitParts(edits, by) {
+		for _, part := range listWantedParts(edits, by) {
 			goods := part[0].describeGoods().reduceTo(by)
 			taken[goods] += takeBundles(part, pools[goods]-taken[goods], room)
 		}

@@ -127,6 +127,21 @@ func TestPricedReportOfAKnownParcelIsADuplicate(t *testing.T) {
 	}
 }
 
+// Only one of the two bundles has a line for a rounding remainder.
+func TestShippedBundleIsMergedIntoOneBundle(t *testing.T) {
+	s := openCupShop(t, feature.Newest)
+	s.sendSteps(worthStep{"product", &event.Product{SKU: "tea",
+		Parts: []event.BundlePart{{SKU: "pot", Quantity: 3}, {SKU: "cup", Quantity: 3}}}})
+	s.playStep("O", "place", "", parseLines(t, "1 tea 1@120, 2 tea 1@60, 3 tea 1@61"))
+	s.playStep("O", "ship", "S", parseLines(t, "1 tea 1@0"))
+	s.playStep("O", "edit", "", parseLines(t, "2 tea 2@60, 3 tea 2@61"))
+	want := "tea/cup@10 shipped=3, tea/cup@5 open=3, tea/cup@5.08 open=6, " +
+		"tea/pot@15 open=3, tea/pot@15.25 open=4, tea/pot@15.26 open=2, tea/pot@30 shipped=3"
+	if got := strings.Join(s.listUnits("O"), ", "); got != want {
+		t.Errorf("units = %s; want %s", got, want)
+	}
+}
+
 func TestEditKeepsEachLine(t *testing.T) {
 	for _, c := range []struct{ name, steps, want string }{
 		{"loose line beside a cancelled bundle", "place 1 set 3@32; cancel 1 set 2@0; edit 1 set 3@32, 2 pot 1@30",
