@@ -16,6 +16,9 @@ type Plan struct {
 	Topics  []Topic  // every input and output topic alias, sorted
 	Retired []string // see [Retired]
 	Ordered []*Stage // those with [operators.OrdersTimers], upstream first
+
+	StateTopics []*StateTopic // in the order of their stages
+
 	inputs  map[string]*Input
 	ins     map[uint32]*operators.InPort
 	outs    map[uint32]*operators.OutPort

@@ -35,6 +35,7 @@ func (b *Builder) Build() (*Plan, error) {
 	b.checkTables()
 	b.checkNames()
 	b.markTogether()
+	b.collectStateTopics()
 	b.deriveEventClocks()
 	b.orderStages()
 	b.ensureTopic(DeadLetterTopic, false)

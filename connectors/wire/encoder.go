@@ -81,7 +81,10 @@ func (e *Encoder) EncodeInto(buf *connectors.OutBuffer, r *operators.Record) (co
 		b = longer
 		return b[from:len(b):len(b)]
 	}
-	value := added(e.appendValue(b, r))
+	var value []byte
+	if _, isTombstone := r.Payload.Value.(*operators.Tombstone); !isTombstone {
+		value = added(e.appendValue(b, r))
+	}
 	key := added(append(b, r.Key...))
 	headers := slices.Grow(buf.Headers, len(outHeaders))[:first+len(outHeaders)]
 	h := headers[first:]

@@ -39,6 +39,8 @@ type PolicyPublished struct {
 	// Optimistic locking: the latest version that you have read, plus 1. If the new version would get another number,
 	// it is rejected with `policy_changed`.
 	ExpectedVersion int64 `v:"expected_version" since:"feature.ExpectedVersions" rare:"true"`
+
+	Outputs *OutputsPolicy `v:"outputs" since:"feature.StateTopics" rare:"true"` // see docs/reference/policies.md#outputs
 }
 
 // PresetSections gives its defaults to each section that a document has and that names only what it changes.
@@ -70,6 +72,9 @@ func (e *PolicyPublished) PresetSections(has func(section string) bool) {
 	if has("segments") {
 		e.Segments = DefaultSegmentsPolicy()
 	}
+	if has("outputs") {
+		e.Outputs = DefaultOutputsPolicy()
+	}
 }
 
 // NeededTopics implements [operators.TopicUser].
@@ -83,6 +88,8 @@ func (e *PolicyPublished) NeededTopics() []string {
 		return []string{"segments"}
 	case e.Stock != nil:
 		return e.Stock.listNeededTopics()
+	case e.Outputs != nil:
+		return e.Outputs.listNeededTopics()
 	case e.Coupons != nil && e.Coupons.Enabled, e.Scores != nil && e.Scores.Enabled:
 		return []string{"alerts"}
 	}
@@ -117,6 +124,8 @@ type Policy struct {
 	Deadlines *DeadlinesPolicy `v:"deadlines" since:"feature.Deadlines" rare:"true"`
 
 	HoldOutPeriods []HoldOutPeriod `v:"hold_out_periods" since:"feature.HoldOuts" rare:"true"` // of the actions policy; the cluster keeps them from version to version
+
+	Outputs *OutputsPolicy `v:"outputs" since:"feature.StateTopics" rare:"true"`
 }
 
 // AllocationPolicy sets the costs of fulfilling an order from a location, and which stock an order may not use. See

@@ -4799,35 +4799,38 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockPolicy {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Credit != nil, x.Credit))
 		}
-		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Service != nil, x.Service))
 		}
-		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Coupons != nil, x.Coupons))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Scores != nil, x.Scores))
 		}
-		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Traits != nil, x.Traits))
 		}
-		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Segments != nil, x.Segments))
 		}
-		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Reports != nil, x.Reports))
 		}
-		if e.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if e.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Worklists != nil, x.Worklists))
 		}
-		if e.Level() >= feature.Deadlines && (x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if e.Level() >= feature.Deadlines && (x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Deadlines != nil, x.Deadlines))
 		}
-		if e.Level() >= feature.ExpectedVersions && (x.ExpectedVersion != 0) {
+		if e.Level() >= feature.ExpectedVersions && (x.ExpectedVersion != 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Int(x.ExpectedVersion))
+		}
+		if e.Level() >= feature.StateTopics && (x.Outputs != nil) {
+			e.End(e.Fields(1).Optional(e, x.Outputs != nil, x.Outputs))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Name).String(&x.Author).String(&x.Comment)
@@ -4869,41 +4872,47 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if d.Level() >= feature.ExpectedVersions && d.VisitsRare(false) {
 			d.Fields(1).Int(&x.ExpectedVersion)
 		}
+		if d.Level() >= feature.StateTopics && d.VisitsRare(false) {
+			state.VisitOptional(v, "outputs", &x.Outputs)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(36+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
 			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
 		if b.Level() >= feature.StockPolicy {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Credit != nil, x.Credit)
 		}
-		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Service != nil, x.Service)
 		}
-		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Coupons != nil, x.Coupons)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Scores != nil, x.Scores)
 		}
-		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Traits != nil, x.Traits)
 		}
-		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Segments != nil, x.Segments)
 		}
-		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Reports != nil, x.Reports)
 		}
-		if b.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if b.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Worklists != nil, x.Worklists)
 		}
-		if b.Level() >= feature.Deadlines && (x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if b.Level() >= feature.Deadlines && (x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Deadlines != nil, x.Deadlines)
 		}
-		if b.Level() >= feature.ExpectedVersions && (x.ExpectedVersion != 0) {
+		if b.Level() >= feature.ExpectedVersions && (x.ExpectedVersion != 0 || x.Outputs != nil) {
 			b.Add(9)
+		}
+		if b.Level() >= feature.StateTopics && (x.Outputs != nil) {
+			b.Add(5).AddStruct(x.Outputs != nil, x.Outputs)
 		}
 	} else {
 		v.String("name", &x.Name)
@@ -4917,35 +4926,38 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockPolicy {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "credit", &x.Credit)
 		}
-		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "service", &x.Service)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "coupons", &x.Coupons)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "scores", &x.Scores)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "reports", &x.Reports)
 		}
-		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "worklists", &x.Worklists)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Deadlines != nil || x.ExpectedVersion != 0) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "deadlines", &x.Deadlines)
 		}
-		if v.Level() >= feature.ExpectedVersions && state.VisitsRare(v, x.ExpectedVersion != 0) {
+		if v.Level() >= feature.ExpectedVersions && state.VisitsRare(v, x.ExpectedVersion != 0 || x.Outputs != nil) {
 			v.Int("expected_version", &x.ExpectedVersion)
+		}
+		if v.Level() >= feature.StateTopics && state.VisitsRare(v, x.Outputs != nil) {
+			state.VisitOptional(v, "outputs", &x.Outputs)
 		}
 	}
 }
@@ -4957,35 +4969,38 @@ func (x *Policy) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockPolicy {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Credit != nil, x.Credit))
 		}
-		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Service != nil, x.Service))
 		}
-		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Coupons != nil, x.Coupons))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Scores != nil, x.Scores))
 		}
-		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Traits != nil, x.Traits))
 		}
-		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Segments != nil, x.Segments))
 		}
-		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Reports != nil, x.Reports))
 		}
-		if e.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if e.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Worklists != nil, x.Worklists))
 		}
-		if e.Level() >= feature.Deadlines && (x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if e.Level() >= feature.Deadlines && (x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Deadlines != nil, x.Deadlines))
 		}
-		if e.Level() >= feature.HoldOuts && (len(x.HoldOutPeriods) > 0) {
+		if e.Level() >= feature.HoldOuts && (len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			e.End(e.Fields(1).Structs(e, len(x.HoldOutPeriods), func(i int) state.Visitable { return &x.HoldOutPeriods[i] }))
+		}
+		if e.Level() >= feature.StateTopics && (x.Outputs != nil) {
+			e.End(e.Fields(1).Optional(e, x.Outputs != nil, x.Outputs))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Name).Int(&x.Version).Int((*int64)(&x.Published)).String(&x.Author).String(&x.Comment)
@@ -5027,41 +5042,47 @@ func (x *Policy) Visit(v state.Visitor) {
 		if d.Level() >= feature.HoldOuts && d.VisitsRare(false) {
 			state.VisitStructs(v, "hold_out_periods", &x.HoldOutPeriods)
 		}
+		if d.Level() >= feature.StateTopics && d.VisitsRare(false) {
+			state.VisitOptional(v, "outputs", &x.Outputs)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(54+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
 			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
 		if b.Level() >= feature.StockPolicy {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Credit != nil, x.Credit)
 		}
-		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Service != nil, x.Service)
 		}
-		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Coupons != nil, x.Coupons)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Scores != nil, x.Scores)
 		}
-		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Traits != nil, x.Traits)
 		}
-		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Segments != nil, x.Segments)
 		}
-		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Reports != nil, x.Reports)
 		}
-		if b.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if b.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Worklists != nil, x.Worklists)
 		}
-		if b.Level() >= feature.Deadlines && (x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if b.Level() >= feature.Deadlines && (x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Deadlines != nil, x.Deadlines)
 		}
-		if b.Level() >= feature.HoldOuts && (len(x.HoldOutPeriods) > 0) {
+		if b.Level() >= feature.HoldOuts && (len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			b.Add(5).AddStructs(len(x.HoldOutPeriods), func(i int) state.Visitable { return &x.HoldOutPeriods[i] })
+		}
+		if b.Level() >= feature.StateTopics && (x.Outputs != nil) {
+			b.Add(5).AddStruct(x.Outputs != nil, x.Outputs)
 		}
 	} else {
 		v.String("name", &x.Name)
@@ -5077,35 +5098,38 @@ func (x *Policy) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockPolicy {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "credit", &x.Credit)
 		}
-		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "service", &x.Service)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "coupons", &x.Coupons)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "scores", &x.Scores)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "reports", &x.Reports)
 		}
-		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "worklists", &x.Worklists)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Deadlines != nil || len(x.HoldOutPeriods) > 0) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			state.VisitOptional(v, "deadlines", &x.Deadlines)
 		}
-		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, len(x.HoldOutPeriods) > 0) {
+		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
 			state.VisitStructs(v, "hold_out_periods", &x.HoldOutPeriods)
+		}
+		if v.Level() >= feature.StateTopics && state.VisitsRare(v, x.Outputs != nil) {
+			state.VisitOptional(v, "outputs", &x.Outputs)
 		}
 	}
 }
@@ -5824,6 +5848,20 @@ func (x *CommonValue) Visit(v state.Visitor) {
 	} else {
 		v.String("hash", &x.Hash)
 		v.Decimal("weight_log2", &x.Weight)
+	}
+}
+
+func (x *OutputsPolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Bool(x.FulfilmentOrders).Int(int64(x.KeepFinished)).Bool(x.CustomerStates))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Bool(&x.FulfilmentOrders).Int((*int64)(&x.KeepFinished)).Bool(&x.CustomerStates)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11)
+	} else {
+		v.Bool("fulfilment_orders", &x.FulfilmentOrders)
+		v.Time("keep_finished_us", &x.KeepFinished)
+		v.Bool("customer_states", &x.CustomerStates)
 	}
 }
 

@@ -84,7 +84,7 @@ func (o *Operator) publishPolicy(c operators.Context, e *event.PolicyPublished) 
 		Name: e.Name, Version: n.Version, Published: c.LogTime(),
 		Author: e.Author, Comment: e.Comment, Allocation: e.Allocation, Shadow: e.Shadow, Actions: e.Actions, Value: e.Value,
 		Identity: e.Identity, Stock: e.Stock, Credit: e.Credit, Service: e.Service, Coupons: e.Coupons, Scores: e.Scores, Traits: e.Traits,
-		Segments: e.Segments, Reports: e.Reports, Worklists: e.Worklists,
+		Segments: e.Segments, Reports: e.Reports, Worklists: e.Worklists, Outputs: e.Outputs,
 	}
 	if e.Deadlines != nil {
 		p.Deadlines = completeDeadlines(c, *e.Deadlines)
@@ -215,6 +215,8 @@ func Default(name string) *event.Policy {
 		p := event.DefaultDeadlinesPolicy()
 		p.SourceAgain = event.SourceNever
 		return &event.Policy{Name: name, Deadlines: p}
+	case NameOutputs:
+		return &event.Policy{Name: name, Outputs: event.DefaultOutputsPolicy()}
 	case NameReports:
 		return &event.Policy{Name: name, Reports: &event.ReportsPolicy{}}
 	}

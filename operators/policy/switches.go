@@ -115,6 +115,16 @@ var Switches = []Switch{
 		WhileOff: "stock movements are not written to Kafka",
 		IsOn:     func(p *event.Policy) bool { return p.Stock.PublishMovements },
 	},
+	{
+		Name: "fulfilment-topic", Policy: NameOutputs, Field: "fulfilment_orders",
+		WhileOff: "fulfilment orders are not written to Kafka",
+		IsOn:     func(p *event.Policy) bool { return p.Outputs.FulfilmentOrders },
+	},
+	{
+		Name: "customer-topic", Policy: NameOutputs, Field: "customer_states",
+		WhileOff: "customers' current states are not written to Kafka",
+		IsOn:     func(p *event.Policy) bool { return p.Outputs.CustomerStates },
+	},
 }
 
 func isEvent[E state.Visitable](e state.Visitable) bool {

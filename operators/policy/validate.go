@@ -49,6 +49,7 @@ func (k *checker) listSections(e *event.PolicyPublished) []section {
 		{NameReports, feature.Statistics, e.Reports != nil, func() {}},
 		{NameWorklists, feature.Worklists, e.Worklists != nil, func() { k.checkWorklists(e.Worklists) }},
 		{NameDeadlines, feature.Deadlines, e.Deadlines != nil, func() { k.checkDeadlines(e.Deadlines) }},
+		{NameOutputs, feature.StateTopics, e.Outputs != nil, func() { k.checkOutputs(e.Outputs) }},
 	}, func(s section) bool { return k.level < s.since })
 }
 

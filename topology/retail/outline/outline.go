@@ -11,24 +11,26 @@ const Name = "retail"
 
 // Topic aliases.
 const (
-	TopicSales        = "sales"
-	TopicStock        = "stock"
-	TopicInteractions = "interactions"
-	TopicClicks       = "clicks"
-	TopicBeacons      = "beacons"
-	TopicRFID         = "rfid"
-	TopicIdentities   = "identities"
-	TopicReference    = "reference"
-	TopicAllocations  = "allocations"
-	TopicStockLevels  = "stock-levels"
-	TopicAlerts       = "alerts"
-	TopicCustomers    = "customers"
-	TopicCredits      = "credits"
-	TopicService      = "service"
-	TopicSegments     = "segments"
-	TopicAvailability = "stock-availability"
-	TopicMovements    = "stock-movements"
-	TopicDeadLetters  = "dead-letters" // the core's own
+	TopicSales            = "sales"
+	TopicStock            = "stock"
+	TopicInteractions     = "interactions"
+	TopicClicks           = "clicks"
+	TopicBeacons          = "beacons"
+	TopicRFID             = "rfid"
+	TopicIdentities       = "identities"
+	TopicReference        = "reference"
+	TopicAllocations      = "allocations"
+	TopicStockLevels      = "stock-levels"
+	TopicAlerts           = "alerts"
+	TopicCustomers        = "customers"
+	TopicCredits          = "credits"
+	TopicService          = "service"
+	TopicSegments         = "segments"
+	TopicAvailability     = "stock-availability"
+	TopicMovements        = "stock-movements"
+	TopicFulfilmentOrders = "fulfilment-orders"
+	TopicCustomerStates   = "customer-states"
+	TopicDeadLetters      = "dead-letters" // the core's own
 )
 
 // DefaultTopics gives each alias its topic name in Kafka.
@@ -37,6 +39,7 @@ func DefaultTopics() map[string]string {
 	for _, alias := range []string{
 		TopicSales, TopicStock, TopicInteractions, TopicClicks, TopicBeacons, TopicRFID, TopicIdentities, TopicReference,
 		TopicAllocations, TopicStockLevels, TopicAlerts, TopicCustomers, TopicCredits, TopicService, TopicSegments, TopicAvailability, TopicMovements, TopicDeadLetters,
+		TopicFulfilmentOrders, TopicCustomerStates,
 	} {
 		names[alias] = "retail." + alias
 	}
@@ -66,6 +69,8 @@ func New() *topology.Builder {
 	topology.OptionalOutput(b, TopicSegments)
 	topology.OptionalOutput(b, TopicAvailability)
 	topology.OptionalOutput(b, TopicMovements)
+	topology.OptionalOutput(b, TopicFulfilmentOrders)
+	topology.OptionalOutput(b, TopicCustomerStates)
 	return b
 }
 

@@ -49,6 +49,15 @@ func EnableFeatures(ctx context.Context, cluster Cluster, forShop bool) error {
 	policies := []*event.PolicyPublished{{Name: "credit", Credit: credit}, {Name: "service", Service: service}, {Name: "coupons", Coupons: coupons},
 		{Name: "scores", Scores: scores}, {Name: "reports", Reports: &event.ReportsPolicy{CountSales: true}},
 		{Name: "traits", Traits: &event.TraitsPolicy{Enabled: true, Declared: traits}}}
+	level, err := cluster.ReadLevel(ctx)
+	if err != nil {
+		return err
+	}
+	if level >= feature.StateTopics {
+		outputs := event.DefaultOutputsPolicy()
+		outputs.FulfilmentOrders, outputs.CustomerStates = true, true
+		policies = slices.Insert(policies, 0, &event.PolicyPublished{Name: "outputs", Outputs: outputs})
+	}
 	if forShop {
 		worklists := event.DefaultWorklistsPolicy()
 		worklists.WriteAt, worklists.Gather, worklists.CostShare = "00:00", 10*state.Second, state.One*4/10
