@@ -14,7 +14,8 @@ type StatePublisher interface {
 }
 
 // StateTopic tells the engine how to republish an operator's state topic. All records with the same record key must
-// come from one key of the stage, because only then do they reach Kafka in order.
+// come from one key of the stage, because only then do they reach Kafka in order. If the records are conflated, the
+// handlers must emit no tombstones, because a tombstone would overtake a waiting record.
 type StateTopic struct {
 	// Deleted is the port that emits a [Tombstone]. Its sink is the state topic.
 	Deleted *OutPort

@@ -35,6 +35,8 @@ func (c *Core) applyControl(k *Control) {
 		r.Code = c.inputs.importBinlog(k)
 	case ControlResend:
 		r.Code = c.outbox.copies.setWindow(state.Time(k.To))
+	case ControlRepublish:
+		r.Code = c.republisher.applyStep(k.Republish)
 	case ControlGap:
 		r.Code = c.inputs.acceptGap(k)
 	case ControlMove:

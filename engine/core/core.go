@@ -40,6 +40,7 @@ type Core struct {
 	scheduler   *scheduler
 	ingester    *ingester
 	redriver    *redriver
+	republisher *republisher
 	importer    *importer
 	mover       *mover
 	inbox       *inbox
@@ -159,6 +160,7 @@ func (c *Core) loadParts() {
 	c.ingester = &ingester{txn: t, placement: c.placement, inputs: c.inputs, watermarks: c.watermarks,
 		dispatcher: dispatcher, scheduler: c.scheduler, warmer: newWarmer(t, dispatcher)}
 	c.redriver = &redriver{t, c.placement, c.inputs, c.outcomes, c.outbox, c.deadLetters, dispatcher}
+	c.republisher = &republisher{t, c.placement, c.kafka, c.broadcasts, dispatcher, c.scheduler}
 
 	caches := &shardCaches{c.inputs, c.outbox, c.timers, c.decisions, c.conflater, c.deadLetters}
 	c.importer = &importer{t, c.placement, c.lanes, c.watermarks, c.erasures, c.broadcasts, caches}

@@ -46,6 +46,7 @@
 //	warmer        warm.go        loads the next events' rows into the processor's cache
 //	ingester      ingest.go      takes in events from Kafka and the API
 //	redriver      redrive.go     retries dead letters
+//	republisher   republish.go   makes a state topic equal to the rows again
 //	importer      import.go      takes in a shard from another group
 //	mover         move.go        gives a shard up
 //	inbox         inbox.go       takes in messages from lanes

@@ -162,6 +162,8 @@ const (
 	ControlAtEnd   = "at_end"  // a partition ended at From, at the time To
 	ControlResend  = "resend"  // set the resend window to To
 	ControlBinlog  = "binlog"  // give a mirror's partition a page of its original's last MySQL transaction
+
+	ControlRepublish = "republish" // take a step towards a state topic that equals the rows
 )
 
 // Control is a command to the core from an administrator or the node.
@@ -186,4 +188,6 @@ type Control struct {
 	Kafka  *KafkaSwitch `v:"kafka" since:"feature.KafkaFailover" rare:"true"`  // bind and switch
 	Resume *Resume      `v:"resume" since:"feature.KafkaFailover" rare:"true"` // open: if the partition is a mirror
 	Binlog *BinlogPage  `v:"binlog" since:"feature.KafkaFailover" rare:"true"`
+
+	Republish *Republish `v:"republish" since:"feature.StateTopics" rare:"true"`
 }

@@ -28,7 +28,7 @@ func Tables(plan *topology.Plan) []*state.Table {
 		tabOutboxBlock, tabOutboxHeads, tabConflateBlock, tabDecisionBlock, keymeta.TabCell,
 	}, agenda.Tables(), timerqueue.Tables(), []*state.Table{tabBurst, tabSoughtName, tabSearchHead, tabErasedName, tabLastChange, tabFounded},
 		[]*state.Table{changelog.TabRun, changelog.TabMark, tabLaneSent, tabLaneAcked, tabInboxApplied},
-		[]*state.Table{tabKafka, tabCopiesHead, tabCopy})
+		[]*state.Table{tabKafka, tabCopiesHead, tabCopy, tabStateTopic, tabRepublishMark})
 }
 
 // expiringTables lists the tables with a lifetime, by the stage whose cells hold them.

@@ -447,11 +447,14 @@ func (x *Control) Visit(v state.Visitor) {
 		e.End(e.Fields(15).String(x.ID).String(x.Kind).Optional(e, x.Partition != nil, x.Partition).Int(x.From).Int(x.To).String(x.Reason).String(x.DeadLetter).
 			Optional(e, x.Event != nil, x.Event).Uint(x.Index).Uint(x.Message).Uint(x.Shard).Uint(x.Group).Uint(x.Move).Optional(e, x.Members != nil, x.Members).
 			Uint(x.Level))
-		if e.Level() >= feature.GoingLive && (x.Topics != nil || x.Kafka != nil || x.Resume != nil || x.Binlog != nil) {
+		if e.Level() >= feature.GoingLive && (x.Topics != nil || x.Kafka != nil || x.Resume != nil || x.Binlog != nil || x.Republish != nil) {
 			e.End(e.Fields(1).Optional(e, x.Topics != nil, x.Topics))
 		}
-		if e.Level() >= feature.KafkaFailover && (x.Kafka != nil || x.Resume != nil || x.Binlog != nil) {
+		if e.Level() >= feature.KafkaFailover && (x.Kafka != nil || x.Resume != nil || x.Binlog != nil || x.Republish != nil) {
 			e.End(e.Fields(3).Optional(e, x.Kafka != nil, x.Kafka).Optional(e, x.Resume != nil, x.Resume).Optional(e, x.Binlog != nil, x.Binlog))
+		}
+		if e.Level() >= feature.StateTopics && (x.Republish != nil) {
+			e.End(e.Fields(1).Optional(e, x.Republish != nil, x.Republish))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.ID).String(&x.Kind)
@@ -469,14 +472,20 @@ func (x *Control) Visit(v state.Visitor) {
 			state.VisitOptional(v, "resume", &x.Resume)
 			state.VisitOptional(v, "binlog", &x.Binlog)
 		}
+		if d.Level() >= feature.StateTopics && d.VisitsRare(false) {
+			state.VisitOptional(v, "republish", &x.Republish)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(107+len(x.ID)+len(x.Kind)+len(x.Reason)+len(x.DeadLetter)).AddStruct(x.Partition != nil, x.Partition).AddStruct(x.Event != nil, x.Event).
 			AddStruct(x.Members != nil, x.Members)
-		if b.Level() >= feature.GoingLive && (x.Topics != nil || x.Kafka != nil || x.Resume != nil || x.Binlog != nil) {
+		if b.Level() >= feature.GoingLive && (x.Topics != nil || x.Kafka != nil || x.Resume != nil || x.Binlog != nil || x.Republish != nil) {
 			b.Add(5).AddStruct(x.Topics != nil, x.Topics)
 		}
-		if b.Level() >= feature.KafkaFailover && (x.Kafka != nil || x.Resume != nil || x.Binlog != nil) {
+		if b.Level() >= feature.KafkaFailover && (x.Kafka != nil || x.Resume != nil || x.Binlog != nil || x.Republish != nil) {
 			b.Add(15).AddStruct(x.Kafka != nil, x.Kafka).AddStruct(x.Resume != nil, x.Resume).AddStruct(x.Binlog != nil, x.Binlog)
+		}
+		if b.Level() >= feature.StateTopics && (x.Republish != nil) {
+			b.Add(5).AddStruct(x.Republish != nil, x.Republish)
 		}
 	} else {
 		v.String("id", &x.ID)
@@ -494,13 +503,16 @@ func (x *Control) Visit(v state.Visitor) {
 		v.Uint("move", &x.Move)
 		state.VisitOptional(v, "members", &x.Members)
 		v.Uint("level", &x.Level)
-		if v.Level() >= feature.GoingLive && state.VisitsRare(v, x.Topics != nil || x.Kafka != nil || x.Resume != nil || x.Binlog != nil) {
+		if v.Level() >= feature.GoingLive && state.VisitsRare(v, x.Topics != nil || x.Kafka != nil || x.Resume != nil || x.Binlog != nil || x.Republish != nil) {
 			state.VisitOptional(v, "topics", &x.Topics)
 		}
-		if v.Level() >= feature.KafkaFailover && state.VisitsRare(v, x.Kafka != nil || x.Resume != nil || x.Binlog != nil) {
+		if v.Level() >= feature.KafkaFailover && state.VisitsRare(v, x.Kafka != nil || x.Resume != nil || x.Binlog != nil || x.Republish != nil) {
 			state.VisitOptional(v, "kafka", &x.Kafka)
 			state.VisitOptional(v, "resume", &x.Resume)
 			state.VisitOptional(v, "binlog", &x.Binlog)
+		}
+		if v.Level() >= feature.StateTopics && state.VisitsRare(v, x.Republish != nil) {
+			state.VisitOptional(v, "republish", &x.Republish)
 		}
 	}
 }
@@ -922,6 +934,70 @@ func (x *moveRow) Visit(v state.Visitor) {
 		v.Uint("hi", &x.Hi)
 		v.Uint("lo", &x.Lo)
 		state.VisitStructs(v, "holds", &x.Holds)
+	}
+}
+
+func (x *Republish) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Topic).String(x.Step).String(x.TopicID).String(x.Token).String(x.Edition).
+			Structs(e, len(x.Shards), func(i int) state.Visitable { return &x.Shards[i] }).Strings(e, x.Keys))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Topic).String(&x.Step).String(&x.TopicID).String(&x.Token).String(&x.Edition)
+		state.VisitStructs(v, "shards", &x.Shards)
+		state.VisitStrings(v, "keys", &x.Keys)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(35+len(x.Topic)+len(x.Step)+len(x.TopicID)+len(x.Token)+len(x.Edition)).AddStructs(len(x.Shards), func(i int) state.Visitable { return &x.Shards[i] }).
+			AddStrings(x.Keys)
+	} else {
+		v.String("topic", &x.Topic)
+		v.String("step", &x.Step)
+		v.String("topic_id", &x.TopicID)
+		v.String("token", &x.Token)
+		v.String("edition", &x.Edition)
+		state.VisitStructs(v, "shards", &x.Shards)
+		state.VisitStrings(v, "keys", &x.Keys)
+	}
+}
+
+func (x *ShardRef) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Uint(x.Shard))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Uint(&x.Shard)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Uint("shard", &x.Shard)
+	}
+}
+
+func (x *stateTopicRow) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.TopicID).Bool(x.WasReplaced).String(x.Request))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.TopicID).Bool(&x.WasReplaced).String(&x.Request)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11 + len(x.TopicID) + len(x.Request))
+	} else {
+		v.String("topic_id", &x.TopicID)
+		v.Bool("replaced", &x.WasReplaced)
+		v.String("request", &x.Request)
+	}
+}
+
+func (x *republishMark) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Edition).String(x.Token).Uint(x.Phase).String(x.Key).String(x.From))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Edition).String(&x.Token).Uint(&x.Phase).String(&x.Key).String(&x.From)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29 + len(x.Edition) + len(x.Token) + len(x.Key) + len(x.From))
+	} else {
+		v.String("edition", &x.Edition)
+		v.String("token", &x.Token)
+		v.Uint("phase", &x.Phase)
+		v.String("key", &x.Key)
+		v.String("from", &x.From)
 	}
 }
 

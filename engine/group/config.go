@@ -35,6 +35,7 @@ type Config struct {
 	OpenStore func(dir string, copy bool) (Store, error)
 	NewSink   func() (connectors.Sink, error)
 	Encoder   connectors.Encoder
+	Topics    map[string]string // Kafka's names, by alias; required if the plan has state topics
 	Gap       leader.GapPolicy
 	First     func(alias string) bool
 	Reads     bool // there are input topics

@@ -21,6 +21,7 @@
 //	leadLoop       runs one leadership after the other
 //	requests       commands and controls, from proposal to reply
 //	reader         stale and linearizable reads
+//	republisher    repairs the state topics while this replica leads
 //	snapshotter    takes snapshots and compacts the log
 //	backups        copies of the state for a saved cluster
 //	scrubber       verifies state and snapshot in the background
@@ -36,7 +37,7 @@
 //
 // [Group.Run] starts and waits for the parts' loops. Beyond those, consensus owns Raft's
 // and the transport's goroutines and all that wait for Raft, replica the store's, and a
-// leadership the one that talks to the sink.
+// leadership the one that talks to the sink. The republisher's goroutine ends with its leadership.
 //
 // The lock order is scrubber.mu or backups.mu, then replica.entryDue, then replica.mu, then any other.
 //

@@ -20,6 +20,7 @@ type Group struct {
 	*leadLoop
 	*requests
 	*reader
+	*republisher
 	*snapshotter
 	*backups
 	*eraser
@@ -60,6 +61,9 @@ func assembleGroup(cfg *Config) *Group {
 	g.leadLoop = &leadLoop{cfg: cfg, failure: f, replica: g.replica, consensus: g.consensus, replies: replies}
 	g.requests = &requests{cfg: cfg, failure: f, replica: g.replica, consensus: g.consensus, lead: g.leadLoop, replies: replies}
 	g.reader = &reader{failure: f, replica: g.replica, consensus: g.consensus, lead: g.leadLoop, checks: leaderChecks{consensus: g.consensus}}
+	g.republisher = &republisher{cfg: cfg, replica: g.replica, lead: g.leadLoop, requests: g.requests, reader: g.reader,
+		wake: make(chan struct{}, 1), problems: map[string]republishProblem{}}
+	g.leadLoop.runBeside = g.republisher.republishWhileLeading
 	g.snapshotter = &snapshotter{cfg: cfg, failure: f, storage: g.storage, replica: g.replica, consensus: g.consensus,
 		turn: make(chan struct{}, 1)}
 	g.backups = &backups{cfg: cfg, replica: g.replica, consensus: g.consensus, byID: map[string]*backup{}}

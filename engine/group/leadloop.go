@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/leader"
 )
@@ -24,6 +25,7 @@ type leadLoop struct {
 	replica   *replica
 	consensus *consensus
 	replies   *replies
+	runBeside func(context.Context, connectors.Sink) // runs during each leadership, until its context ends
 
 	current     atomic.Pointer[leadership] // written under the apply mutex
 	entryWanted atomic.Bool                // see requestEntry
@@ -82,7 +84,10 @@ func (lp *leadLoop) runLeadership(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	leading, stopBeside := context.WithCancel(ctx)
+	lp.consensus.tasks.Go(func() { lp.runBeside(leading, l.sink.sink) })
 	err = l.driveMachines(ctx)
+	stopBeside()
 	lp.lastTerm, lp.lastClock = term, newClock(l.machines.ResumeTime(clock.now()).Wall())
 	if ctx.Err() != nil {
 		l.finishInFlight()

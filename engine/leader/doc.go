@@ -10,6 +10,7 @@
 //   - [Lanes], which sends messages to other groups until they are acknowledged.
 //
 // Beside one of the leaderships runs a [Pacer], which keeps all groups in step with a backlog.
+// Beside each leadership runs a [Republisher] for each state topic.
 //
 // Each leadership starts from the core's state after an entry of its term; no machine
 // survives from the one before. A leader that does not know yet that it was deposed does no

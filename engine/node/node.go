@@ -96,6 +96,7 @@ type Node struct {
 	snapshots   *admin.Snapshots
 	repairer    *admin.Repairer
 	erasures    *admin.Erasures
+	republishing
 
 	// Saying how the node is.
 	environment *monitor.Environment
@@ -211,6 +212,7 @@ func newNode(settings Config, dir *datadir.Directory) *Node {
 	n.requests = gateway.NewRequests(cfg, dir, n.placements, n.replicas, n.router, n.suppliers)
 	n.deadLetters = admin.NewDeadLetters(cfg, n.placements, n.replicas, n.router, n.requests, n.sideFetcher)
 	n.snapshots = admin.NewSnapshots(cfg, dir, n.replicas, n.peers, n.transport, n.router)
+	n.stateTopics = admin.NewStateTopics(cfg, n.replicas, n.router)
 	n.repairer = admin.NewRepairer(cfg, n.replicas, n.router)
 	n.erasures = admin.NewErasures(cfg, dir, n.gate, n.replicas, n.transport)
 

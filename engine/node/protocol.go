@@ -31,7 +31,7 @@ func (n *Node) newHandlers() rpc.Handlers {
 		archiver.Handlers(n.archiver),
 		supervision.Handlers(n.supervisor, n.digests),
 		gateway.Handlers(n.requests),
-		admin.Handlers(n.deadLetters, n.snapshots, n.repairer, n.erasures),
+		admin.Handlers(n.deadLetters, n.snapshots, n.repairer, n.erasures, n.stateTopics),
 		monitor.Handlers(n.reporter),
 	)
 }

@@ -26,6 +26,7 @@ func AddRoutes(r *route.Router, cluster connectors.Cluster, audit access.AuditFu
 	a.addMemberRoutes(r)
 	a.addRepairRoutes(r)
 	a.addFailoverRoutes(r)
+	a.addRepublishRoutes(r)
 	a.addTopicRoutes(r)
 	a.addSnapshotRoutes(r)
 }

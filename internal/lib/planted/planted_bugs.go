@@ -73,6 +73,14 @@ var ArchiveBugs = []string{
 	"replay: an erasure reaches only one identifier",
 }
 
+// StateTopicBugs show only to a consumer that keeps the latest record of each key.
+var StateTopicBugs = []string{
+	"core: a restore republishes nothing",
+	"core: a key that has come back is deleted",
+	"leader: stale keys stay on a state topic",
+	"fulfilment: a location that has lost its units is not told",
+}
+
 // LayoutBugs show only when nodes join, leave or lose their zone.
 var LayoutBugs = []string{
 	"layout: old replica retired before the new one votes",
@@ -200,7 +208,7 @@ func bugFromEnv() string {
 	bug := os.Getenv("ANABRANCH_PLANTED_BUG")
 	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, RegroupBugs, ArchiveBugs, LayoutBugs, HealingBugs, BacklogBugs,
 		RetailBugs, OrderBugs, BadDayBugs, ServiceBugs, PeopleBugs, HouseholdBugs, CouponBugs, CreditBugs, SegmentBugs,
-		DivisionBugs, SearchBugs, LinkBugs, ClusterBugs, DiskBugs)
+		DivisionBugs, SearchBugs, LinkBugs, ClusterBugs, DiskBugs, StateTopicBugs)
 	if bug != "" && !slices.Contains(all, bug) {
 		fmt.Fprintf(os.Stderr, "ANABRANCH_PLANTED_BUG=%q is none of:\n  %s\n", bug, strings.Join(all, "\n  "))
 		os.Exit(2)

@@ -19,10 +19,11 @@ const (
 	callPause        = "pause"
 	callResume       = "resume"
 	callErasures     = "erasures"
+	callStateTopics  = "state_topics"
 )
 
 // Handlers returns the calls that this package answers.
-func Handlers(dl *DeadLetters, sn *Snapshots, rp *Repairer, er *Erasures) rpc.Handlers {
+func Handlers(dl *DeadLetters, sn *Snapshots, rp *Repairer, er *Erasures, st *StateTopics) rpc.Handlers {
 	return rpc.Handlers{
 		callDeadLetters:  rpc.NewHandler(dl.serveList),
 		callDeadLetter:   rpc.NewHandler(dl.serveFind),
@@ -39,5 +40,6 @@ func Handlers(dl *DeadLetters, sn *Snapshots, rp *Repairer, er *Erasures) rpc.Ha
 		callPause:        rpc.NewHandler(rp.servePause(true)),
 		callResume:       rpc.NewHandler(rp.servePause(false)),
 		callErasures:     rpc.NewHandler(er.serveProgress),
+		callStateTopics:  rpc.NewHandler(st.serveStateTopics),
 	}
 }

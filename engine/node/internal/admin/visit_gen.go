@@ -203,3 +203,46 @@ func (x *copyBytes) Visit(v state.Visitor) {
 		v.Bytes("data", &x.Data)
 	}
 }
+
+func (x *stateTopicsRequest) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Group).Strings(e, x.Republish).String(x.Token))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Uint(&x.Group)
+		state.VisitStrings(v, "republish", &x.Republish)
+		d.Fields(1).String(&x.Token)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Token)).AddStrings(x.Republish)
+	} else {
+		v.Uint("group", &x.Group)
+		state.VisitStrings(v, "republish", &x.Republish)
+		v.String("token", &x.Token)
+	}
+}
+
+func (x *stateTopicsAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Topics), func(i int) state.Visitable { return &x.Topics[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Topics), func(i int) state.Visitable { return &x.Topics[i] })
+	} else {
+		state.VisitStructs(v, "topics", &x.Topics)
+	}
+}
+
+func (x *stateTopicProgress) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Topic).Bool(x.IsOn).Int(x.Shards).Int(x.Walked).Int(x.Finished).String(x.Problem))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Topic).Bool(&x.IsOn).Int(&x.Shards).Int(&x.Walked).Int(&x.Finished).String(&x.Problem)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38 + len(x.Topic) + len(x.Problem))
+	} else {
+		v.String("topic", &x.Topic)
+		v.Bool("on", &x.IsOn)
+		v.Int("shards", &x.Shards)
+		v.Int("walked", &x.Walked)
+		v.Int("finished", &x.Finished)
+		v.String("problem", &x.Problem)
+	}
+}

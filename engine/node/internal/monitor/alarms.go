@@ -69,7 +69,7 @@ func (al *Alarms) listAlarms(ctx context.Context) (list []connectors.Alarm, err 
 			if err != nil {
 				return nil, err
 			}
-			own, sources = append(own, led...), append(sources, read...)
+			own, sources = slices.Concat(own, led, g.ListRepublishAlarms()), append(sources, read...)
 		}
 		for _, a := range own {
 			a.Message = fmt.Sprintf("group %d: %s", s.GroupID(), a.Message)

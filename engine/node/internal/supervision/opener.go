@@ -103,7 +103,8 @@ func (o *Opener) groupConfig(s *replica.Slot) group.Config {
 			return cfg.NewSink(config.SinkOptions{Cluster: cfg.Cluster, Origin: identity.Origin(), Incarnation: identity.Incarnation, Group: id, Groups: cfg.Groups})
 		},
 		Encoder: cfg.Encoder, Gap: leader.GapPolicy(cfg.OnGap), First: cfg.IsReadFirst, ResendWindow: cfg.ResendWindow,
-		Reads: cfg.HasInputs(), Limits: leader.Limits{OutboxBytes: cfg.MaxOutboxBytes}, MaxRequests: cfg.MaxRequests,
+		Topics: cfg.Topics,
+		Reads:  cfg.HasInputs(), Limits: leader.Limits{OutboxBytes: cfg.MaxOutboxBytes}, MaxRequests: cfg.MaxRequests,
 		SnapshotBytes: cfg.SnapshotBytes, CopyRate: func(replica string) int64 { return o.limitCopy(id, replica) },
 		Port: o.transport.Port(), Records: o.watchers.NewPublisher(id), Placed: o.placements.MergeNewer, Changed: o.changes.NotifyAll,
 		Excused: o.absences.IsExcused, Archiver: o.archiver.ForGroup(id),

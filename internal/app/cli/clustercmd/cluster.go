@@ -22,7 +22,8 @@ func NewCluster(b nodeconfig.Blueprint) *cobra.Command {
   anabranch cluster status --addr 10.0.0.1:8470,10.0.0.2:8470,10.0.0.3:8470`,
 		newClusterInit(), newClusterStatus(), newClusterTransfer(), newClusterMove(), newClusterSkip(),
 		newClusterAdd(), newClusterDrain(), newClusterRemove(), newClusterScale(), newClusterUpgrade(), newClusterRecover(b), newClusterCertificates(),
-		newClusterRepairProgress(), newClusterAcceptClock(), newClusterPause(), newClusterSwitchKafka(), newClusterAcceptGap())
+		newClusterRepairProgress(), newClusterAcceptClock(), newClusterPause(), newClusterSwitchKafka(), newClusterAcceptGap(),
+		newClusterRepublish())
 }
 
 func newClusterInit() *cobra.Command {
