@@ -2802,6 +2802,95 @@ func (x *ExchangeRateMissing) Visit(v state.Visitor) {
 	}
 }
 
+func (x *FulfilmentOrder) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(16).String(x.Order).String(x.Location).String(x.Status).String(x.Method).
+			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).Int(x.OmittedLines).Optional(e, x.Hold != nil, x.Hold).
+			Structs(e, len(x.Deadlines), func(i int) state.Visitable { return &x.Deadlines[i] }).Int(int64(x.Expires)).String(x.Service).Int(int64(x.ShipsBy)).
+			Int(int64(x.PromisedBy)).Optional(e, x.Destination != nil, x.Destination).String(x.PickupStore).Struct(e, &x.Origin).Int(int64(x.Placed)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Order).String(&x.Location).String(&x.Status).String(&x.Method)
+		state.VisitStructs(v, "lines", &x.Lines)
+		d.Fields(1).Int(&x.OmittedLines)
+		state.VisitOptional(v, "hold", &x.Hold)
+		state.VisitStructs(v, "deadlines", &x.Deadlines)
+		d.Fields(4).Int((*int64)(&x.Expires)).String(&x.Service).Int((*int64)(&x.ShipsBy)).Int((*int64)(&x.PromisedBy))
+		state.VisitOptional(v, "destination", &x.Destination)
+		d.Fields(1).String(&x.PickupStore)
+		state.VisitStruct(v, "origin", &x.Origin)
+		d.Fields(1).Int((*int64)(&x.Placed))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(100+len(x.Order)+len(x.Location)+len(x.Status)+len(x.Method)+len(x.Service)+len(x.PickupStore)).
+			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).AddStruct(x.Hold != nil, x.Hold).
+			AddStructs(len(x.Deadlines), func(i int) state.Visitable { return &x.Deadlines[i] }).AddStruct(x.Destination != nil, x.Destination).AddStruct(true, &x.Origin)
+	} else {
+		v.String("order", &x.Order)
+		v.String("location", &x.Location)
+		v.String("status", &x.Status)
+		v.String("method", &x.Method)
+		state.VisitStructs(v, "lines", &x.Lines)
+		v.Int("omitted_lines", &x.OmittedLines)
+		state.VisitOptional(v, "hold", &x.Hold)
+		state.VisitStructs(v, "deadlines", &x.Deadlines)
+		v.Time("expires", &x.Expires)
+		v.String("service", &x.Service)
+		v.Time("ships_by", &x.ShipsBy)
+		v.Time("promised_by", &x.PromisedBy)
+		state.VisitOptional(v, "destination", &x.Destination)
+		v.String("pickup_store", &x.PickupStore)
+		state.VisitStruct(v, "origin", &x.Origin)
+		v.Time("placed", &x.Placed)
+	}
+}
+
+func (x *FulfilmentLine) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).Int(x.Line).String(x.SKU).String(x.Pool).Int(x.Quantity).Int(x.Started).Int(x.InTransit).Int(x.Decimals).
+			Optional(e, x.Bundle != nil, x.Bundle))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).Int(&x.Line).String(&x.SKU).String(&x.Pool).Int(&x.Quantity).Int(&x.Started).Int(&x.InTransit).Int(&x.Decimals)
+		state.VisitOptional(v, "bundle", &x.Bundle)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(60+len(x.SKU)+len(x.Pool)).AddStruct(x.Bundle != nil, x.Bundle)
+	} else {
+		v.Int("line", &x.Line)
+		v.String("sku", &x.SKU)
+		v.String("pool", &x.Pool)
+		v.Int("quantity", &x.Quantity)
+		v.Int("started", &x.Started)
+		v.Int("in_transit", &x.InTransit)
+		v.Int("decimals", &x.Decimals)
+		state.VisitOptional(v, "bundle", &x.Bundle)
+	}
+}
+
+func (x *FulfilmentHold) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Author).String(x.Reason).Int(int64(x.Since)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Author).String(&x.Reason).Int((*int64)(&x.Since))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Author) + len(x.Reason))
+	} else {
+		v.String("author", &x.Author)
+		v.String("reason", &x.Reason)
+		v.Time("since", &x.Since)
+	}
+}
+
+func (x *FulfilmentDeadline) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Step).Int(int64(x.Due)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Step).Int((*int64)(&x.Due))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Step))
+	} else {
+		v.String("step", &x.Step)
+		v.Time("due", &x.Due)
+	}
+}
+
 func (x *GoodsBooked) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).Uint(x.ID).String(x.Kind).String(x.SKU).String(x.Document).Int(x.Quantity).Int(int64(x.Time)).Int(int64(x.Arrives)).Strings(e, x.EPCs))

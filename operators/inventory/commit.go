@@ -3,7 +3,6 @@ package inventory
 import (
 	"bytes"
 	"slices"
-	"strings"
 
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
@@ -208,9 +207,6 @@ func (tx *txn) keepsLevelNumber(sh *shelf) bool {
 	return sh.row.LevelNumber > 0 || sh.stored == nil && tx.c.Level() >= feature.ShelfNumbers
 }
 
-// keyEscaper keeps record keys apart whose parts hold a slash.
-var keyEscaper = strings.NewReplacer("%", "%25", "/", "%2F")
-
 // RecordKey is the key of the stock records of a place: sku/location/pool.
 func RecordKey(sku string, at hold.Place) string {
 	return string(appendRecordKey(make([]byte, 0, 96), sku, at))
@@ -223,7 +219,7 @@ func appendRecordKey(buffer []byte, sku string, at hold.Place) []byte {
 	if bytes.Count(key, []byte{'/'}) == 2 && bytes.IndexByte(key, '%') < 0 {
 		return key
 	}
-	return append(buffer, keyEscaper.Replace(sku)+"/"+keyEscaper.Replace(at.Location)+"/"+keyEscaper.Replace(at.Pool)...)
+	return append(buffer, event.JoinRecordKey(sku, at.Location, at.Pool)...)
 }
 
 // announceSupply wakes backorders and schedules restock notices if this call raised ATP.

@@ -122,9 +122,13 @@ func (tx *txn) describeLevel(sh *shelf) (key string, level *event.StockLevel) {
 		return "", nil
 	}
 	e := tx.levels.New()
-	e.SKU, e.Location, e.Pool, e.OnHand, e.Reserved = sku, row.Location, row.Pool, row.OnHand, row.Marks.Reserved
-	e.Withheld, e.InTransit, e.SafetyStock, e.ATP, e.Confidence = row.Withheld, row.InTransit, row.Safety, row.Promised, row.Confidence()
+	row.fillLevel(sku, e)
 	return tx.keys.New(appendRecordKey(make([]byte, 0, 96), sku, sh.at)), e
+}
+
+func (s *Shelf) fillLevel(sku string, e *event.StockLevel) {
+	e.SKU, e.Location, e.Pool, e.OnHand, e.Reserved = sku, s.Location, s.Pool, s.OnHand, s.Marks.Reserved
+	e.Withheld, e.InTransit, e.SafetyStock, e.ATP, e.Confidence = s.Withheld, s.InTransit, s.Safety, s.Promised, s.Confidence()
 }
 
 // StockPlace is the stock at one location and pool.

@@ -143,6 +143,9 @@ type Operator struct {
 	Styles          operators.Broadcast[reference.Item] `name:"styles"`
 	styleEnquiries  operators.Table[StyleEnquiry]       `name:"style_enquiries" lifetime:"styleEnquiryKept"` // by a hash of the event's id
 
+	// For republishing stock levels.
+	LevelDeleted operators.Out[operators.Tombstone] `name:"stock.level_deleted" topic:"stock-levels" since:"feature.StateTopics"`
+
 	// For shortfalls.
 	HoldRanked operators.In[event.HoldRanked] `name:"hold.ranked" call:"rankHold" since:"feature.ShortfallRanks"`
 	firstRanks operators.Table[FirstRank]     `name:"first_ranks" rows:"MaxShelves"` // as shelves

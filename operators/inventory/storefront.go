@@ -139,7 +139,7 @@ func (fd *finder) announceGroups() {
 			continue
 		}
 		fd.o.groupStocks.Set(fd.c, group, GroupStock{InStock: units > 0})
-		fd.o.AvailabilityChanged.Emit(fd.c, keyEscaper.Replace(fd.c.Key())+"/"+keyEscaper.Replace(group),
+		fd.o.AvailabilityChanged.Emit(fd.c, event.JoinRecordKey(fd.c.Key(), group),
 			&event.AvailabilityChanged{SKU: fd.c.Key(), LocationGroup: group, InStock: units > 0, ATP: units})
 	}
 }

@@ -49,6 +49,9 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.AskVariant.Since = feature.StyleInterest
 	o.AnswerStyle = operators.Emits[VariantAnswered](d, "variant.answered")
 	o.AnswerStyle.Since = feature.StyleInterest
+	o.LevelDeleted = operators.Emits[operators.Tombstone](d, "stock.level_deleted")
+	o.LevelDeleted.Sink = &operators.Sink{Topic: "stock-levels"}
+	o.LevelDeleted.Since = feature.StateTopics
 	o.Counted = operators.On(d, operators.InputType[event.StockCounted](), o.countStock)
 	o.Counted.Source = &operators.Source{Topic: "stock", Key: func(v state.Visitable) string { e := v.(*event.StockCounted); return e.SKU }}
 	o.Received = operators.On(d, operators.InputType[event.StockReceived](), o.receiveStock)

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/fulfilmentorder"
 	"anabranch.dev/operators/order/importmark"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
@@ -125,6 +126,10 @@ type Allocation struct {
 	CouponUsed operators.In[event.CouponUse]               `name:"coupon.used" call:"addCoupon" since:"feature.CouponReturns" shared:"true"`
 	Coupons    couponBook                                  `opts:"part" shared:"true"`
 	fateQuery  operators.Query[operators.NoQuestion, Fate] `name:"fate" call:"reader.answerFate"`
+
+	// For the topic of fulfilment orders.
+	FulfilmentOrders fulfilmentorder.Publisher `opts:"part"`
+	fulfilmentTimer  operators.Timer           `name:"fulfilment_orders" call:"reviewFulfilmentOrders"`
 
 	// For bid prices.
 	Sampled   operators.Out[event.OrderSampled]       `name:"order.sampled" since:"feature.BidPrices"`

@@ -36,6 +36,7 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 	o.reader.shipmentList, o.reader.returnList = &o.shipmentList, &o.returnList
 	o.lister = lister{decisionLog: &o.decisionLog, inspector: inspector, tables: tables,
 		shippers: o.shippers, buyerKeys: o.buyerKeys, rejections: o.rejections}
+	o.bindFulfilmentOrders()
 }
 
 // bindParts binds the parts of an empty order, once for all calls.
@@ -52,7 +53,7 @@ func (o *Order) bindParts(a *Allocation) {
 	o.shared.data.network.Atlas.Deletions = a.Deletions
 	o.consignments = consignmentBook{rows: &o.rows, goods: a.consigned, parcels: a.parcels, progress: a.progress, Moved: a.Consign}
 
-	o.coupons = &a.Coupons
+	o.coupons, o.fulfilmentOrders = &a.Coupons, &a.FulfilmentOrders
 	o.totals = totalSender{call: c, TotalsAdded: a.TotalsAdded}
 	o.changes = changeLog{call: c, Changed: a.Changed, history: a.history, parcelEntries: a.parcelEntries}
 	o.notifier = notifier{call: c, parking: &a.parking, BuyerNotified: a.BuyerNotified, Activity: a.Activity,

@@ -7,6 +7,7 @@
 //   - terms says what an order asks for, and whether a known number is a retry, an edit or a conflict.
 //   - sourcing prices the places that could serve it, and chooses among them. split is its search for the cheapest set.
 //   - explanation packs the reasons for a decision, and expands them.
+//   - fulfilmentorder publishes what each location must do for it.
 //   - intake recognises repeated events, and parks those that must wait.
 //   - importmark says whether an imported row is new, known or a conflict.
 //   - money says what its units are worth once the discounts are spread over them.

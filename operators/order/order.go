@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/fulfilmentorder"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/terms"
@@ -30,6 +31,8 @@ type Order struct {
 	consignments consignmentBook
 	coupons      *couponBook
 	shipmentLog  shipmentLog
+
+	fulfilmentOrders *fulfilmentorder.Publisher
 
 	// The attempt.
 	requester requester
@@ -99,6 +102,9 @@ func (o *Order) save() {
 	}
 	o.reportToCoupons(true)
 	o.rows.Store()
+	if policy := o.shared.load().fulfilmentOrders; policy != nil && !o.isQuote {
+		o.fulfilmentOrders.NoteChange(o.c, &o.rows, policy)
+	}
 }
 
 // dispatchEvent hands an event about a decided order to the part that applies it, and stores the order.

@@ -21,6 +21,8 @@ type sharedData struct {
 	network        sourcing.Network
 	deadlines      deadline.Planner
 	firstQuestion  *event.PlaceQuestion // of an attempt to its SKUs. It is replaced, never changed
+
+	fulfilmentOrders *event.OutputsPolicy // nil while their topic is off
 }
 
 // sharedCache keeps what all orders read of the broadcast tables, and looks at most once in a call whether they have changed.
@@ -52,6 +54,10 @@ func (sc *sharedCache) refreshShared() {
 		s.samplesOrders = policy.FindBidPricing(sc.r, sc.Policies) != nil
 		if s.samplesOrders {
 			s.demandMap = sc.DemandMap.Get(sc.r, event.DestinationsKey)
+		}
+		s.fulfilmentOrders = nil
+		if outputs := policy.Outputs(sc.r, sc.Policies).Outputs; outputs.FulfilmentOrders {
+			s.fulfilmentOrders = outputs
 		}
 		s.network.Refresh(sc.r, s.scoresOn)
 		s.firstQuestion = &event.PlaceQuestion{Survey: true, Numbered: int64(len(s.network.Atlas.Places))}

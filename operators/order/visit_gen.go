@@ -157,6 +157,8 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.CouponUsed.Since = feature.CouponReturns
 	o.Coupons.Declare(d)
 	o.fateQuery = operators.Answers(d, "fate", o.reader.answerFate)
+	o.FulfilmentOrders.Declare(d)
+	o.fulfilmentTimer = operators.OnTimer(d, "fulfilment_orders", operators.LogClock, o.reviewFulfilmentOrders)
 	o.DemandMap = operators.Reads[bidprice.DemandMap](d, "demand_map")
 	o.Imported = operators.On(d, "order.imported", o.importEvent)
 	o.Imported.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.OrderImported); return e.Order }}

@@ -108,6 +108,7 @@ var orderEntries = []accessEntry{
 			forBrands:    tenancy.DescribeAllocation(r),
 		}
 	}),
+	entryFor(func(r *event.FulfilmentOrder) recordAccess { return recordAt(r.Location) }),
 	entryFor(func(r *event.AllocationReleased) recordAccess {
 		return recordAccess{
 			owners: listPartOwners(r.Lines, partsOfReleased),

@@ -3,6 +3,7 @@ package retailapi
 import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/retailapi/tenancy"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
 )
@@ -46,7 +47,7 @@ var stockEntries = []accessEntry{
 	entryFor(func(r *event.StockMoved) recordAccess {
 		return recordAccess{owners: []string{r.Location}, forBrands: tenancy.DescribeStockRecord(r, r.SKU)}
 	}),
-	fixedEntry(recordAccess{}, &event.AvailabilityChanged{}),
+	fixedEntry(recordAccess{}, &event.AvailabilityChanged{}, &operators.Tombstone{}),
 	fixedEntry(answerAccess{}, &inventory.BidPricesAnswer{}, &inventory.StockItem{}, &inventory.ReceiptItem{},
 		&inventory.TransferItem{}),
 }

@@ -54,6 +54,8 @@ var outputRules = map[string]access.Rule{
 	"service":         access.Allow(access.ScopeNone, access.RoleAct),
 	"customers":       access.Allow(access.ScopeNone, access.RoleCustomers),
 	"segments":        access.Allow(access.ScopeNone, access.RoleCustomers),
+
+	"fulfilment-orders": access.Allow(access.ScopeOwn, access.RoleOrders),
 }
 
 // FindRecordRule implements [access.Policy]. A type that can name a customer also needs that role.

@@ -12,6 +12,7 @@ export const policyPurposes = new Map([
   ["deadlines", t("How long a location has to process an order.")],
   ["stock", t("Shelves, gates and proposals.")],
   ["worklists", t("Daily task and spending limits for each location.")],
+  ["outputs", t("Which optional state topics are written to Kafka.")],
   ["identity", t("When two identifiers belong to the same customer.")],
   ["value", t("Customer value and tiers.")],
   ["actions", t("The next best action for a customer.")],

@@ -1,0 +1,54 @@
+package inventory
+
+import (
+	"strings"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
+)
+
+// DescribeStateTopic implements [operators.StatePublisher]. A shelf is never deleted, so only the engine writes
+// tombstones.
+func (o *Operator) DescribeStateTopic() operators.StateTopic {
+	return operators.StateTopic{
+		Deleted:   o.LevelDeleted.OutPort,
+		FindOwner: func(recordKey string) string { return event.SplitRecordKey(recordKey)[0] },
+		HasRecord: o.hasLevel,
+		Republish: o.republishLevels,
+	}
+}
+
+func (o *Operator) hasLevel(r operators.Reader, recordKey string) bool {
+	parts := event.SplitRecordKey(recordKey)
+	if len(parts) != 3 || strings.ContainsRune(recordKey, 0) {
+		return false
+	}
+	at := hold.Place{Location: parts[1], Pool: parts[2]}
+	return RecordKey(r.Key(), at) == recordKey && o.shelves.Find(r, at) != nil
+}
+
+// republishLevels publishes the shelves as they are stored, which is what their last records said.
+func (o *Operator) republishLevels(c operators.Context, from string, limit int) (next string) {
+	var shelves []*Shelf
+	o.shelves.ScanFrom(c, "", from, func(row string, s *Shelf) bool {
+		if len(shelves) == limit {
+			next = row
+			return false
+		}
+		shelves = append(shelves, s)
+		return true
+	})
+	for _, stored := range shelves {
+		key, level := RecordKey(c.Key(), stored.place()), new(event.StockLevel)
+		stored.fillLevel(c.Key(), level)
+		if stored.LevelNumber == 0 { // the engine numbers its records
+			o.Level.Emit(c, key, level)
+			continue
+		}
+		shelf := *stored
+		shelf.LevelNumber = operators.EmitNumbered(c, o.Level, key, level, stored.LevelNumber)
+		o.shelves.Put(c, &shelf, stored)
+	}
+	return next
+}

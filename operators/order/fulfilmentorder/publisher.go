@@ -1,0 +1,130 @@
+package fulfilmentorder
+
+import (
+	"cmp"
+	"strings"
+
+	"anabranch.dev/internal/lib/planted"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
+	"anabranch.dev/state"
+)
+
+// Publisher is the part of the order's stage that keeps the topic current.
+type Publisher struct {
+	Changed operators.Out[event.FulfilmentOrder] `name:"fulfilment_order.state" topic:"fulfilment-orders" since:"feature.StateTopics"`
+	Deleted operators.Out[operators.Tombstone]   `name:"fulfilment_order.deleted" topic:"fulfilment-orders" since:"feature.StateTopics"`
+
+	published operators.Table[Published] `name:"fulfilment_orders" lifetime:"rowLifetime"` // by location
+
+	Source         Source
+	ScheduleReview func(c operators.Context, due state.Time) // sets the one timer that leads to [Publisher.Review]
+}
+
+// Published is what was last published for a location.
+type Published struct {
+	Hash     uint64     `v:"hash"`     // of the record; 0 if the topic may have another record
+	Finished state.Time `v:"finished"` // when the location's work ended; 0 while it has units
+}
+
+// rowLifetime outlasts an order and the time for which a finished fulfilment order is kept. Only the rows of a topic
+// that was switched off get so old.
+const rowLifetime = 500 * state.Day
+
+// largeOrderRound is how often a large order is described at most. Many events about single lines then share one walk
+// over all lines.
+const largeOrderRound = 100 * state.Millisecond
+
+// RecordKey returns the key of a fulfilment order: order/location.
+func RecordKey(order, location string) string { return event.JoinRecordKey(order, location) }
+
+// NoteChange must follow every change of an order while the topic is on.
+func (p *Publisher) NoteChange(c operators.Context, rows *orderrow.Rows, policy *event.OutputsPolicy) {
+	switch {
+	case !rows.Head.IsDecided() || rows.Head.IsReservation():
+	case rows.IsLarge:
+		p.ScheduleReview(c, (c.LogTime()/largeOrderRound+1)*largeOrderRound)
+	default:
+		p.publishChanges(c, rows, policy)
+	}
+}
+
+// Review publishes a large order, and deletes the finished fulfilment orders whose time is up. policy is nil while the
+// topic is off. The order may be unknown.
+func (p *Publisher) Review(c operators.Context, rows *orderrow.Rows, policy *event.OutputsPolicy) {
+	switch {
+	case policy == nil: // the republish that follows the next enabling deletes their keys
+		p.published.DeleteKeys(c, p.published.KeysWhere(c, func(row *Published) bool { return row.Finished != 0 }))
+	case rows.Head.IsDecided() || rows.Head.Phase == orderrow.Unplaced:
+		p.publishChanges(c, rows, policy)
+	}
+}
+
+// Republish emits all records of an order, at once or after its running attempt.
+func (p *Publisher) Republish(c operators.Context, rows *orderrow.Rows, policy *event.OutputsPolicy) {
+	if rows.Head.IsReservation() {
+		return
+	}
+	for _, location := range p.published.Keys(c, "") {
+		row, _ := p.published.Get(c, location)
+		p.published.Set(c, location, Published{Finished: row.Finished})
+	}
+	p.Review(c, rows, policy)
+}
+
+// HasRecord reports whether a record key belongs on the topic. r reads the order that the key begins with.
+func (p *Publisher) HasRecord(r operators.Reader, recordKey string) bool {
+	names := event.SplitRecordKey(recordKey)
+	return len(names) == 2 && !strings.ContainsRune(recordKey, 0) && RecordKey(r.Key(), names[1]) == recordKey &&
+		p.published.Stored(r, names[1]) != nil
+}
+
+// publishChanges emits the finished fulfilment orders first, so that a location is told to stop before another is
+// told to start.
+func (p *Publisher) publishChanges(c operators.Context, rows *orderrow.Rows, policy *event.OutputsPolicy) {
+	open := p.Source.describeOpen(c, rows)
+	isOpen := make(map[string]bool, len(open))
+	for _, f := range open {
+		isOpen[f.Location] = true
+	}
+	var senders map[string]bool
+	var nextDeletion state.Time
+	for _, location := range p.published.Keys(c, "") {
+		if isOpen[location] || planted.Is("fulfilment: a location that has lost its units is not told") {
+			continue
+		}
+		row, _ := p.published.Get(c, location)
+		finished := cmp.Or(row.Finished, c.LogTime())
+		deletion := finished + policy.KeepFinished
+		if deletion <= c.LogTime() || rows.Head.Phase == orderrow.Unplaced {
+			p.Deleted.Emit(c, RecordKey(c.Key(), location), &operators.Tombstone{})
+			p.published.Delete(c, location)
+			continue
+		}
+		if senders == nil {
+			senders = p.Source.listSenders(c, rows)
+		}
+		f := describeOrder(c, rows.Head, location)
+		f.Status = event.FulfilmentCancelled
+		if senders[location] {
+			f.Status = event.FulfilmentClosed
+		}
+		p.publishIfChanged(c, f, finished)
+		nextDeletion = min(cmp.Or(nextDeletion, deletion), deletion)
+	}
+	for _, f := range open {
+		p.publishIfChanged(c, f, 0)
+	}
+	if nextDeletion != 0 {
+		p.ScheduleReview(c, nextDeletion)
+	}
+}
+
+func (p *Publisher) publishIfChanged(c operators.Context, f *event.FulfilmentOrder, finished state.Time) {
+	row := Published{Hash: hashContent(f), Finished: finished}
+	if last, _ := p.published.Get(c, f.Location); last != row {
+		p.Changed.Emit(c, RecordKey(f.Order, f.Location), f)
+		p.published.Set(c, f.Location, row)
+	}
+}
