@@ -47,7 +47,7 @@ func (w *world) checkInvariants(checkers []Checker) {
 	w.report.Tables = fmt.Sprintf("%016x", sum.Sum64())
 	w.checkAccounts(f)
 	w.checkNumbers()
-	f.Logs = openLogs(w)
+	f.Logs, f.Consumers = openLogs(w), listConsumers(w)
 	for _, check := range checkers {
 		w.errs = append(w.errs, check(f)...)
 	}
@@ -146,7 +146,7 @@ func (g *group) pendingWork() string {
 	if due := l.r.core.NextTimer(); due != 0 && due < max(l.now(), l.r.core.LogTime())+g.w.idleHorizon() && g.w.cfg.Clock == core.ClockWall {
 		return fmt.Sprintf("a timer is due at %v", due)
 	}
-	return ""
+	return findPendingRepublish(l)
 }
 
 // idleHorizon is how long no timer may be due for the cluster to be at rest. After a
@@ -200,6 +200,9 @@ func (w *world) checkNumbers() {
 	last := map[key]uint64{}
 	ids := map[string]bool{}
 	for i, rec := range w.kafka.records {
+		if isTombstone(rec) && rec.Number == 0 { // of a stale key
+			continue
+		}
 		o := w.kafka.writers[i]
 		k := key{topic: rec.Topic, key: rec.Key}
 		if out := w.plan.Out(uint32(rec.Port)); out != nil {

@@ -46,6 +46,8 @@ type Config struct {
 	Heals bool
 	// Cuts silently breaks one link after the other, between two nodes or between a node and Kafka. It implies Calm.
 	Cuts bool
+	// Republishes runs the republishing of state topics, which are compacted and now and then recreated.
+	Republishes bool
 	// Outage, if set, takes the whole cluster down once.
 	Outage *Outage
 	// Warmup is how long after the start no fault is injected, so that a workload can set its policies.
@@ -171,6 +173,8 @@ type Final struct {
 	Counts map[string]int64
 	// Lost events were gone from their topic before they could be read.
 	Lost []operators.Event
+	// Consumers has those of each state topic, by alias. It needs [Config.Republishes].
+	Consumers map[string]Consumers
 	// Logs has the state that each group began with, and its log. It is not for a run with [Config.Lossy].
 	Logs *backtest.Memory
 }

@@ -82,6 +82,7 @@ func (l *leadership) startMachines() {
 	}
 	l.startHandovers()
 	l.pollTopics()
+	startRepublishers(l)
 }
 
 // handleApplied passes the output of an applied entry to the machines.

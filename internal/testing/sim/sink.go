@@ -167,6 +167,7 @@ func (w *world) commitOutput(out *output, l *leadership, op leader.Op) {
 	for _, rec := range op.Records {
 		w.kafka.records, w.kafka.writers = append(w.kafka.records, rec), append(w.kafka.writers, out)
 		w.report.Records++
+		appendStateRecord(w, rec)
 	}
 	records := op.Records
 	w.runAfter(w.randomTime(state.Millisecond, 10*state.Millisecond), func() {

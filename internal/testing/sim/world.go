@@ -35,9 +35,10 @@ type world struct {
 	hash           *xxhash.Digest
 	kafka          *kafka
 	groups         []*group
-	cluster        *cluster  // nil: every node holds every group
-	archive        *archiver // nil without restores
-	cuts           *cuts     // nil without [Config.Cuts]
+	cluster        *cluster      // nil: every node holds every group
+	archive        *archiver     // nil without restores
+	cuts           *cuts         // nil without [Config.Cuts]
+	stateTopics    []*stateTopic // nil without [Config.Republishes]
 	clients        clients
 	report         *Report
 	errs           []error
@@ -152,6 +153,7 @@ func newWorld(cfg Config, workload Workload) *world {
 }
 
 func (w *world) scheduleFirstSteps() {
+	startStateTopics(w)
 	for _, g := range w.groups {
 		g.electLeader()
 	}
