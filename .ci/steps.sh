@@ -154,15 +154,16 @@ check_generated() {
   list_files '*visit_gen.go' ':!*/testdata/*' | xargs -n1 dirname | xargs go run ./internal/visitgen -check
 }
 
-# check_python checks the script that runs Vowpal Wabbit: its format, lints, types and tests.
+# check_python checks the script that runs Vowpal Wabbit, and the guides' consumers: their format, lints, types and tests.
 check_python() (
   venv=${XDG_CACHE_HOME:-$HOME/.cache}/anabranch/quality
   python3 -c 'import ensurepip' 2>/dev/null || { apt-get update -q && apt-get install -y -q python3-venv; } || exit
   python3 -m venv "$venv" &&
     "$venv/bin/pip" install -q --disable-pip-version-check -r bench/quality/requirements.txt &&
-    announce "$venv/bin/ruff" format --no-cache --diff bench/quality &&
-    announce "$venv/bin/ruff" check --no-cache bench/quality &&
+    announce "$venv/bin/ruff" format --no-cache --diff bench/quality docs/consumers &&
+    announce "$venv/bin/ruff" check --no-cache bench/quality docs/consumers &&
     announce "$venv/bin/mypy" --cache-dir "$venv/mypy" --config-file bench/quality/pyproject.toml bench/quality &&
+    announce "$venv/bin/mypy" --cache-dir "$venv/mypy" --config-file docs/consumers/pyproject.toml docs/consumers &&
     announce "$venv/bin/python" -B -m unittest discover -s bench/quality -p '*_test.py'
 )
 

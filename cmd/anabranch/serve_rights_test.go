@@ -94,7 +94,7 @@ cluster: {name: shop, shards: 16, durability: memory}
 kafka: {brokers: [%s], %s}`, dir, process.FreePort(t), broker, keys))
 }
 
-// The rights of docs/operate/kafka.md suffice on Apache Kafka. Three of them are granted late.
+// The rights of docs/operate/kafka.md suffice on Apache Kafka. Four of them are granted late.
 func TestServeWithLeastRights(t *testing.T) {
 	t.Parallel()
 	broker := apachekafka.Run(t, apachekafka.Config{Secure: true, Properties: map[string]string{"broker.session.timeout.ms": "60000",
@@ -145,6 +145,13 @@ func TestServeWithLeastRights(t *testing.T) {
 		offsets, err := o.adm.FetchOffsets(o.ctx, kafka.DefaultGroup)
 		return err == nil && len(offsets["retail.sales"]) == 1
 	})
+	const denial = "no right to Read topic retail.stock-levels"
+	if code, out := n.RunCommand("cluster", "republish"); code != 1 || !strings.Contains(out, denial) {
+		t.Errorf("cluster republish = %d: %s; want %q", code, out, denial)
+	}
+	n.AwaitOutput(`"msg":"alarm","code":"republish_incomplete"`)
+	grantTopic("retail.stock-levels", kadm.OpRead)
+	n.AwaitOutput(`"msg":"alarm cleared","code":"republish_incomplete"`)
 	n.Terminate()
 	process.StartServe(t, config) // reads its progress back
 	o.decideOrder("W-2")
