@@ -112,6 +112,9 @@ type ActionOffered struct {
 
 	// The probability with which this rule was chosen for the trigger; see docs/reference/features/actions.md#exploration.
 	Probability state.Decimal `v:"probability" since:"feature.ResponseModels" rare:"true"`
+	// The customer's own identifiers, if the offer is addressed to the customer; see
+	// docs/reference/features/recipients.md.
+	Recipients []Recipient `v:"recipients" since:"feature.Recipients" rare:"true"`
 }
 
 // Addressee is who should act: an employee, a role at a location, or the customer over a medium.

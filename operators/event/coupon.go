@@ -120,6 +120,9 @@ type CouponGranted struct {
 	District   string     `v:"district"`    // the claim's district or, for a coupon set, the district that the customer entered
 	ValidUntil state.Time `v:"valid_until"` // when the coupon expires
 	Claim      *EventRef  `v:"claim"`       // the `coupon.claimed` event that requested the coupon; null in a coupon set
+
+	// The customer's own identifiers; see docs/reference/features/recipients.md.
+	Recipients []Recipient `v:"recipients" since:"feature.Recipients" rare:"true"`
 }
 
 // CouponRefused ("coupon.refused") reports that a coupon claim was rejected.
@@ -146,6 +149,9 @@ type CouponsBundled struct {
 	Customer string          `v:"customer"` // the customer id
 	District string          `v:"district"` // the district that the customer has entered
 	Coupons  []BundledCoupon `v:"coupons"`  // the coupon set, with the favourite brand first
+
+	// The customer's own identifiers; see docs/reference/features/recipients.md.
+	Recipients []Recipient `v:"recipients" since:"feature.Recipients" rare:"true"`
 }
 
 // BundledCoupon is one coupon of a bundle.

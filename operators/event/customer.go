@@ -249,6 +249,8 @@ type CustomerProfile struct {
 	// UnsettledCart has the changes, oldest first, that may have taken units out of the cart under another code of the
 	// same style. It is usually empty. Interests do not reflect it until reference.Catalogue.SettleCart has cleared it.
 	UnsettledCart []CartChange `v:"unsettled_cart" since:"feature.StyleInterest"`
+
+	Recipients []Recipient `v:"recipients" since:"feature.Recipients" until:"documentLevel"` // only for the action stage
 }
 
 // CartChange is an addition that is still in its code's cart line, or a removal that its code's line could not cover.

@@ -132,6 +132,10 @@ type MemberUpdated struct {
 	Alone  bool           `v:"alone" since:"feature.Subjects" rare:"true"` // with Leave; see [IdentifierErased]
 
 	Retention *MemberRetention `v:"retention" since:"feature.Retention" rare:"true"`
+
+	// WantsState has the home send the state of the member's own customer id to the directory again.
+	WantsState bool           `v:"wants_state" since:"feature.StateTopics" rare:"true"`
+	Recipient  *RecipientSeen `v:"recipient" since:"feature.Recipients" rare:"true"`
 }
 
 // Guest is an identifier without a home that asks to live with one that it is about to be linked with.
@@ -204,9 +208,9 @@ type IdentifierErased struct {
 	Surveyed *Standing `v:"surveyed" since:"feature.Subjects" rare:"true"`
 }
 
-// CustomerErased ("customer.erased", home → what is kept by customer id).
+// CustomerErased ("customer.erased") reports that a person was erased. Delete all data that you keep under the id.
 type CustomerErased struct {
-	Customer string `v:"customer"`
+	Customer string `v:"customer"` // the customer id, or an alias
 }
 
 // CustomerValued ("customer.valued", home → directory) registers a customer, with a value to

@@ -15,6 +15,9 @@ type Identifier struct {
 	Value         string `v:"value" privacy:"pseudonym"`
 	Authenticated bool   `v:"authenticated"`
 
+	// Sealed is the encrypted value, if the type is one of `privacy.recipient_types`. It precedes Brand, because a
+	// document would otherwise show an empty brand with it.
+	Sealed string `v:"sealed" privacy:"dropped" since:"feature.Recipients" until:"documentLevel" rare:"true"`
 	// The brand that supplied the identifier. Anabranch sets it for a brand token.
 	Brand string `v:"brand" privacy:"kept" since:"feature.Subjects" rare:"true"`
 }

@@ -24,6 +24,8 @@ type CustomerRequest struct {
 	Touch   *CampaignTouch       `v:"touch" since:"feature.CampaignReports" rare:"true"`   // it ends at the home, once its path has it
 	Earlier *EarlierSalesChanged `v:"earlier" since:"feature.CampaignReports" rare:"true"` // it comes from the home, and ends at the identifier's paths
 	Due     *EarlierSalesDue     `v:"due" since:"feature.CampaignReports" rare:"true"`     // it comes from those, and ends at the home
+
+	Recipients []Recipient `v:"recipients" since:"feature.Recipients" rare:"true"` // for a claim or a bundle
 }
 
 // Reasons why a request has no customer.

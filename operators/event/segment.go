@@ -42,6 +42,9 @@ type SegmentChanged struct {
 	// Why the customer's membership was re-evaluated; see docs/reference/topics/segments.md#reasons.
 	Reason string    `v:"reason"`
 	Policy PolicyRef `v:"policy"` // the policy version that was used
+
+	// The customer's own identifiers; see docs/reference/features/recipients.md.
+	Recipients []Recipient `v:"recipients" since:"feature.Recipients" rare:"true"`
 }
 
 // Reasons of a [SegmentChanged].
@@ -62,4 +65,7 @@ const (
 type SegmentWalk struct {
 	Policy     int64 `v:"policy"` // version
 	ShardsDone int64 `v:"shards_done"`
+
+	// Outputs is the version of the outputs policy, if that enables the topic of customer states.
+	Outputs int64 `v:"outputs" since:"feature.StateTopics" rare:"true"`
 }

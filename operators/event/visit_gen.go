@@ -58,8 +58,11 @@ func (x *ActionOffered) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(13).String(x.Customer).String(x.Action).Struct(e, &x.To).String(x.Trigger).String(x.Message).Struct(e, &x.Facts).Struct(e, &x.Score).
 			String(x.Rule).Struct(e, &x.Policy).Int(int64(x.Valid)).Strings(e, x.Causes).Int(x.Level).String(x.Alert))
-		if e.Level() >= feature.ResponseModels && (x.Probability != 0) {
+		if e.Level() >= feature.ResponseModels && (x.Probability != 0 || len(x.Recipients) > 0) {
 			e.End(e.Fields(1).Int(int64(x.Probability)))
+		}
+		if e.Level() >= feature.Recipients && (len(x.Recipients) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] }))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Customer).String(&x.Action)
@@ -75,11 +78,17 @@ func (x *ActionOffered) Visit(v state.Visitor) {
 		if d.Level() >= feature.ResponseModels && d.VisitsRare(false) {
 			d.Fields(1).Int((*int64)(&x.Probability))
 		}
+		if d.Level() >= feature.Recipients && d.VisitsRare(false) {
+			state.VisitStructs(v, "recipients", &x.Recipients)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(73+len(x.Customer)+len(x.Action)+len(x.Trigger)+len(x.Message)+len(x.Rule)+len(x.Alert)).AddStruct(true, &x.To).AddStruct(true, &x.Facts).
 			AddStruct(true, &x.Score).AddStruct(true, &x.Policy).AddStrings(x.Causes)
-		if b.Level() >= feature.ResponseModels && (x.Probability != 0) {
+		if b.Level() >= feature.ResponseModels && (x.Probability != 0 || len(x.Recipients) > 0) {
 			b.Add(9)
+		}
+		if b.Level() >= feature.Recipients && (len(x.Recipients) > 0) {
+			b.Add(5).AddStructs(len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] })
 		}
 	} else {
 		v.String("customer", &x.Customer)
@@ -95,8 +104,11 @@ func (x *ActionOffered) Visit(v state.Visitor) {
 		state.VisitStrings(v, "causes", &x.Causes)
 		v.Int("level", &x.Level)
 		v.String("alert", &x.Alert)
-		if v.Level() >= feature.ResponseModels && state.VisitsRare(v, x.Probability != 0) {
+		if v.Level() >= feature.ResponseModels && state.VisitsRare(v, x.Probability != 0 || len(x.Recipients) > 0) {
 			v.Decimal("probability", &x.Probability)
+		}
+		if v.Level() >= feature.Recipients && state.VisitsRare(v, len(x.Recipients) > 0) {
+			state.VisitStructs(v, "recipients", &x.Recipients)
 		}
 	}
 }
@@ -1574,13 +1586,22 @@ func (x *CouponGranted) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).String(x.Coupon).String(x.Code).String(x.Customer).String(x.Campaign).String(x.Brand).String(x.Channel).String(x.Location).
 			String(x.District).Int(int64(x.ValidUntil)).Optional(e, x.Claim != nil, x.Claim))
+		if e.Level() >= feature.Recipients && (len(x.Recipients) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] }))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).String(&x.Coupon).String(&x.Code).String(&x.Customer).String(&x.Campaign).String(&x.Brand).String(&x.Channel).String(&x.Location).
 			String(&x.District).Int((*int64)(&x.ValidUntil))
 		state.VisitOptional(v, "claim", &x.Claim)
+		if d.Level() >= feature.Recipients && d.VisitsRare(false) {
+			state.VisitStructs(v, "recipients", &x.Recipients)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(54+len(x.Coupon)+len(x.Code)+len(x.Customer)+len(x.Campaign)+len(x.Brand)+len(x.Channel)+len(x.Location)+len(x.District)).
 			AddStruct(x.Claim != nil, x.Claim)
+		if b.Level() >= feature.Recipients && (len(x.Recipients) > 0) {
+			b.Add(5).AddStructs(len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] })
+		}
 	} else {
 		v.String("coupon", &x.Coupon)
 		v.String("code", &x.Code)
@@ -1592,6 +1613,9 @@ func (x *CouponGranted) Visit(v state.Visitor) {
 		v.String("district", &x.District)
 		v.Time("valid_until", &x.ValidUntil)
 		state.VisitOptional(v, "claim", &x.Claim)
+		if v.Level() >= feature.Recipients && state.VisitsRare(v, len(x.Recipients) > 0) {
+			state.VisitStructs(v, "recipients", &x.Recipients)
+		}
 	}
 }
 
@@ -1631,15 +1655,27 @@ func (x *CouponRefused) Visit(v state.Visitor) {
 func (x *CouponsBundled) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).String(x.Customer).String(x.District).Structs(e, len(x.Coupons), func(i int) state.Visitable { return &x.Coupons[i] }))
+		if e.Level() >= feature.Recipients && (len(x.Recipients) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] }))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Customer).String(&x.District)
 		state.VisitStructs(v, "coupons", &x.Coupons)
+		if d.Level() >= feature.Recipients && d.VisitsRare(false) {
+			state.VisitStructs(v, "recipients", &x.Recipients)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(15+len(x.Customer)+len(x.District)).AddStructs(len(x.Coupons), func(i int) state.Visitable { return &x.Coupons[i] })
+		if b.Level() >= feature.Recipients && (len(x.Recipients) > 0) {
+			b.Add(5).AddStructs(len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] })
+		}
 	} else {
 		v.String("customer", &x.Customer)
 		v.String("district", &x.District)
 		state.VisitStructs(v, "coupons", &x.Coupons)
+		if v.Level() >= feature.Recipients && state.VisitsRare(v, len(x.Recipients) > 0) {
+			state.VisitStructs(v, "recipients", &x.Recipients)
+		}
 	}
 }
 
@@ -2313,6 +2349,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		if e.Level() >= feature.StyleInterest {
 			e.End(e.Fields(1).Structs(e, len(x.UnsettledCart), func(i int) state.Visitable { return &x.UnsettledCart[i] }))
 		}
+		if e.Level() >= feature.Recipients && e.Level() < documentLevel {
+			e.End(e.Fields(1).Structs(e, len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] }))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Customer)
 		state.VisitStruct(v, "value", &x.Value)
@@ -2341,6 +2380,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		if d.Level() >= feature.StyleInterest {
 			state.VisitStructs(v, "unsettled_cart", &x.UnsettledCart)
 		}
+		if d.Level() >= feature.Recipients && d.Level() < documentLevel {
+			state.VisitStructs(v, "recipients", &x.Recipients)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(102+len(x.Customer)+len(x.Timezone)).AddStruct(true, &x.Value).AddStruct(x.Presence != nil, x.Presence).
 			AddStructs(len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
@@ -2359,6 +2401,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		}
 		if b.Level() >= feature.StyleInterest {
 			b.Add(5).AddStructs(len(x.UnsettledCart), func(i int) state.Visitable { return &x.UnsettledCart[i] })
+		}
+		if b.Level() >= feature.Recipients && b.Level() < documentLevel {
+			b.Add(5).AddStructs(len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] })
 		}
 	} else {
 		v.String("customer", &x.Customer)
@@ -2390,6 +2435,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		}
 		if v.Level() >= feature.StyleInterest {
 			state.VisitStructs(v, "unsettled_cart", &x.UnsettledCart)
+		}
+		if v.Level() >= feature.Recipients && v.Level() < documentLevel {
+			state.VisitStructs(v, "recipients", &x.Recipients)
 		}
 	}
 }
@@ -2575,6 +2623,56 @@ func (x *OrdersCounted) Visit(v state.Visitor) {
 		v.Int("unnamed", &x.Unnamed)
 		v.Int("found", &x.Found)
 		v.Int("visits", &x.Visits)
+	}
+}
+
+func (x *CustomerState) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Customer).String(x.Tier).String(x.Stage).Int(int64(x.Index)).String(x.Currency).Strings(e, x.Segments).
+			Structs(e, len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }))
+		if len(x.Recipients) > 0 {
+			e.End(e.Fields(1).Structs(e, len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] }))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Customer).String(&x.Tier).String(&x.Stage).Int((*int64)(&x.Index)).String(&x.Currency)
+		state.VisitStrings(v, "segments", &x.Segments)
+		state.VisitStructs(v, "consents", &x.Consents)
+		if d.VisitsRare(false) {
+			state.VisitStructs(v, "recipients", &x.Recipients)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(39+len(x.Customer)+len(x.Tier)+len(x.Stage)+len(x.Currency)).AddStrings(x.Segments).
+			AddStructs(len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] })
+		if len(x.Recipients) > 0 {
+			b.Add(5).AddStructs(len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] })
+		}
+	} else {
+		v.String("customer", &x.Customer)
+		v.String("tier", &x.Tier)
+		v.String("stage", &x.Stage)
+		v.Decimal("index", &x.Index)
+		v.String("currency", &x.Currency)
+		state.VisitStrings(v, "segments", &x.Segments)
+		state.VisitStructs(v, "consents", &x.Consents)
+		if state.VisitsRare(v, len(x.Recipients) > 0) {
+			state.VisitStructs(v, "recipients", &x.Recipients)
+		}
+	}
+}
+
+func (x *ConsentChoice) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Purpose).String(x.Medium).String(x.Brand).Bool(x.Granted).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Purpose).String(&x.Medium).String(&x.Brand).Bool(&x.Granted).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25 + len(x.Purpose) + len(x.Medium) + len(x.Brand))
+	} else {
+		v.String("purpose", &x.Purpose)
+		v.String("medium", &x.Medium)
+		v.String("brand", &x.Brand)
+		v.Bool("granted", &x.Granted)
+		v.Time("time", &x.Time)
 	}
 }
 
@@ -3685,17 +3783,23 @@ func (x *MemberUpdated) Visit(v state.Visitor) {
 		if e.Level() >= feature.Guests {
 			e.End(e.Fields(1).Optional(e, x.Guest != nil, x.Guest))
 		}
-		if e.Level() >= feature.Coupons && (x.Request != nil || len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
+		if e.Level() >= feature.Coupons && (x.Request != nil || len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil || x.WantsState || x.Recipient != nil) {
 			e.End(e.Fields(1).Optional(e, x.Request != nil, x.Request))
 		}
-		if e.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
+		if e.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil || x.WantsState || x.Recipient != nil) {
 			e.End(e.Fields(1).Structs(e, len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] }))
 		}
-		if e.Level() >= feature.Subjects && (x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
+		if e.Level() >= feature.Subjects && (x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil || x.WantsState || x.Recipient != nil) {
 			e.End(e.Fields(3).Optional(e, x.Route != nil, x.Route).Optional(e, x.Survey != nil, x.Survey).Bool(x.Alone))
 		}
-		if e.Level() >= feature.Retention && (x.Retention != nil) {
+		if e.Level() >= feature.Retention && (x.Retention != nil || x.WantsState || x.Recipient != nil) {
 			e.End(e.Fields(1).Optional(e, x.Retention != nil, x.Retention))
+		}
+		if e.Level() >= feature.StateTopics && (x.WantsState || x.Recipient != nil) {
+			e.End(e.Fields(1).Bool(x.WantsState))
+		}
+		if e.Level() >= feature.Recipients && (x.Recipient != nil) {
+			e.End(e.Fields(1).Optional(e, x.Recipient != nil, x.Recipient))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Identifier).String(&x.Name).Int(&x.Move).Int(&x.Hops)
@@ -3722,23 +3826,35 @@ func (x *MemberUpdated) Visit(v state.Visitor) {
 		if d.Level() >= feature.Retention && d.VisitsRare(false) {
 			state.VisitOptional(v, "retention", &x.Retention)
 		}
+		if d.Level() >= feature.StateTopics && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.WantsState)
+		}
+		if d.Level() >= feature.Recipients && d.VisitsRare(false) {
+			state.VisitOptional(v, "recipient", &x.Recipient)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(77+len(x.Identifier)+len(x.Name)+len(x.Leave)).AddStruct(x.Fact != nil, x.Fact).AddStruct(x.Consent != nil, x.Consent).AddStruct(x.Link != nil, x.Link).
 			AddStruct(x.Meeting != nil, x.Meeting).AddStruct(x.Likeness != nil, x.Likeness)
 		if b.Level() >= feature.Guests {
 			b.Add(5).AddStruct(x.Guest != nil, x.Guest)
 		}
-		if b.Level() >= feature.Coupons && (x.Request != nil || len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
+		if b.Level() >= feature.Coupons && (x.Request != nil || len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil || x.WantsState || x.Recipient != nil) {
 			b.Add(5).AddStruct(x.Request != nil, x.Request)
 		}
-		if b.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
+		if b.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil || x.WantsState || x.Recipient != nil) {
 			b.Add(5).AddStructs(len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] })
 		}
-		if b.Level() >= feature.Subjects && (x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
+		if b.Level() >= feature.Subjects && (x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil || x.WantsState || x.Recipient != nil) {
 			b.Add(11).AddStruct(x.Route != nil, x.Route).AddStruct(x.Survey != nil, x.Survey)
 		}
-		if b.Level() >= feature.Retention && (x.Retention != nil) {
+		if b.Level() >= feature.Retention && (x.Retention != nil || x.WantsState || x.Recipient != nil) {
 			b.Add(5).AddStruct(x.Retention != nil, x.Retention)
+		}
+		if b.Level() >= feature.StateTopics && (x.WantsState || x.Recipient != nil) {
+			b.Add(1)
+		}
+		if b.Level() >= feature.Recipients && (x.Recipient != nil) {
+			b.Add(5).AddStruct(x.Recipient != nil, x.Recipient)
 		}
 	} else {
 		v.String("identifier", &x.Identifier)
@@ -3757,19 +3873,25 @@ func (x *MemberUpdated) Visit(v state.Visitor) {
 		if v.Level() >= feature.Guests {
 			state.VisitOptional(v, "guest", &x.Guest)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Request != nil || len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Request != nil || len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil || x.WantsState || x.Recipient != nil) {
 			state.VisitOptional(v, "request", &x.Request)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, len(x.Traits) > 0 || x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil || x.WantsState || x.Recipient != nil) {
 			state.VisitStructs(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil) {
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.Route != nil || x.Survey != nil || x.Alone || x.Retention != nil || x.WantsState || x.Recipient != nil) {
 			state.VisitOptional(v, "route", &x.Route)
 			state.VisitOptional(v, "survey", &x.Survey)
 			v.Bool("alone", &x.Alone)
 		}
-		if v.Level() >= feature.Retention && state.VisitsRare(v, x.Retention != nil) {
+		if v.Level() >= feature.Retention && state.VisitsRare(v, x.Retention != nil || x.WantsState || x.Recipient != nil) {
 			state.VisitOptional(v, "retention", &x.Retention)
+		}
+		if v.Level() >= feature.StateTopics && state.VisitsRare(v, x.WantsState || x.Recipient != nil) {
+			v.Bool("wants_state", &x.WantsState)
+		}
+		if v.Level() >= feature.Recipients && state.VisitsRare(v, x.Recipient != nil) {
+			state.VisitOptional(v, "recipient", &x.Recipient)
 		}
 	}
 }
@@ -4239,16 +4361,25 @@ func (x *OfferedItem) Visit(v state.Visitor) {
 func (x *Identifier) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).String(x.Type).String(x.Value).Bool(x.Authenticated))
+		if e.Level() >= feature.Recipients && e.Level() < documentLevel && (x.Sealed != "" || x.Brand != "") {
+			e.End(e.Fields(1).String(x.Sealed))
+		}
 		if e.Level() >= feature.Subjects && (x.Brand != "") {
 			e.End(e.Fields(1).String(x.Brand))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Type).String(&x.Value).Bool(&x.Authenticated)
+		if d.Level() >= feature.Recipients && d.Level() < documentLevel && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Sealed)
+		}
 		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
 			d.Fields(1).String(&x.Brand)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(11 + len(x.Type) + len(x.Value))
+		if b.Level() >= feature.Recipients && b.Level() < documentLevel && (x.Sealed != "" || x.Brand != "") {
+			b.Add(5 + len(x.Sealed))
+		}
 		if b.Level() >= feature.Subjects && (x.Brand != "") {
 			b.Add(5 + len(x.Brand))
 		}
@@ -4256,6 +4387,9 @@ func (x *Identifier) Visit(v state.Visitor) {
 		v.String("type", &x.Type)
 		v.String("value", &x.Value)
 		v.Bool("authenticated", &x.Authenticated)
+		if v.Level() >= feature.Recipients && v.Level() < documentLevel && state.VisitsRare(v, x.Sealed != "" || x.Brand != "") {
+			v.String("sealed", &x.Sealed)
+		}
 		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.Brand != "") {
 			v.String("brand", &x.Brand)
 		}
@@ -6578,6 +6712,55 @@ func (x *Seller) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Recipient) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Type).String(x.Value))
+		if e.Level() < documentLevel {
+			e.End(e.Fields(1).String(x.Sealed))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Type).String(&x.Value)
+		if d.Level() < documentLevel {
+			d.Fields(1).String(&x.Sealed)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Type) + len(x.Value))
+		if b.Level() < documentLevel {
+			b.Add(5 + len(x.Sealed))
+		}
+	} else {
+		v.String("type", &x.Type)
+		v.String("value", &x.Value)
+		if v.Level() < documentLevel {
+			v.String("sealed", &x.Sealed)
+		}
+	}
+}
+
+func (x *RecipientSeen) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		if e.Level() < documentLevel {
+			e.End(e.Fields(1).String(x.Sealed))
+		}
+		e.End(e.Fields(1).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		if d.Level() < documentLevel {
+			d.Fields(1).String(&x.Sealed)
+		}
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		if b.Level() < documentLevel {
+			b.Add(5 + len(x.Sealed))
+		}
+		b.Add(9)
+	} else {
+		if v.Level() < documentLevel {
+			v.String("sealed", &x.Sealed)
+		}
+		v.Time("time", &x.Time)
+	}
+}
+
 func (x *Location) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(19).String(x.Location).String(x.Owner).String(x.Kind).String(x.Format).String(x.Channel).Int(int64(x.Lat)).Int(int64(x.Lon)).String(x.Region).
@@ -7002,8 +7185,11 @@ func (x *CustomerRequest) Visit(v state.Visitor) {
 		e.End(e.Fields(11).String(x.Customer).String(x.NoCustomer).String(x.Source).String(x.ID).Int(int64(x.Time)).Optional(e, x.Claim != nil, x.Claim).
 			Optional(e, x.Inquiry != nil, x.Inquiry).Optional(e, x.Routed != nil, x.Routed).Optional(e, x.Bundle != nil, x.Bundle).Optional(e, x.Sale != nil, x.Sale).
 			Optional(e, x.Referral != nil, x.Referral))
-		if e.Level() >= feature.CampaignReports && (x.Touch != nil || x.Earlier != nil || x.Due != nil) {
+		if e.Level() >= feature.CampaignReports && (x.Touch != nil || x.Earlier != nil || x.Due != nil || len(x.Recipients) > 0) {
 			e.End(e.Fields(3).Optional(e, x.Touch != nil, x.Touch).Optional(e, x.Earlier != nil, x.Earlier).Optional(e, x.Due != nil, x.Due))
+		}
+		if e.Level() >= feature.Recipients && (len(x.Recipients) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] }))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Customer).String(&x.NoCustomer).String(&x.Source).String(&x.ID).Int((*int64)(&x.Time))
@@ -7018,11 +7204,17 @@ func (x *CustomerRequest) Visit(v state.Visitor) {
 			state.VisitOptional(v, "earlier", &x.Earlier)
 			state.VisitOptional(v, "due", &x.Due)
 		}
+		if d.Level() >= feature.Recipients && d.VisitsRare(false) {
+			state.VisitStructs(v, "recipients", &x.Recipients)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(59+len(x.Customer)+len(x.NoCustomer)+len(x.Source)+len(x.ID)).AddStruct(x.Claim != nil, x.Claim).AddStruct(x.Inquiry != nil, x.Inquiry).
 			AddStruct(x.Routed != nil, x.Routed).AddStruct(x.Bundle != nil, x.Bundle).AddStruct(x.Sale != nil, x.Sale).AddStruct(x.Referral != nil, x.Referral)
-		if b.Level() >= feature.CampaignReports && (x.Touch != nil || x.Earlier != nil || x.Due != nil) {
+		if b.Level() >= feature.CampaignReports && (x.Touch != nil || x.Earlier != nil || x.Due != nil || len(x.Recipients) > 0) {
 			b.Add(15).AddStruct(x.Touch != nil, x.Touch).AddStruct(x.Earlier != nil, x.Earlier).AddStruct(x.Due != nil, x.Due)
+		}
+		if b.Level() >= feature.Recipients && (len(x.Recipients) > 0) {
+			b.Add(5).AddStructs(len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] })
 		}
 	} else {
 		v.String("customer", &x.Customer)
@@ -7036,10 +7228,13 @@ func (x *CustomerRequest) Visit(v state.Visitor) {
 		state.VisitOptional(v, "bundle", &x.Bundle)
 		state.VisitOptional(v, "sale", &x.Sale)
 		state.VisitOptional(v, "referral", &x.Referral)
-		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.Touch != nil || x.Earlier != nil || x.Due != nil) {
+		if v.Level() >= feature.CampaignReports && state.VisitsRare(v, x.Touch != nil || x.Earlier != nil || x.Due != nil || len(x.Recipients) > 0) {
 			state.VisitOptional(v, "touch", &x.Touch)
 			state.VisitOptional(v, "earlier", &x.Earlier)
 			state.VisitOptional(v, "due", &x.Due)
+		}
+		if v.Level() >= feature.Recipients && state.VisitsRare(v, len(x.Recipients) > 0) {
+			state.VisitStructs(v, "recipients", &x.Recipients)
 		}
 	}
 }
@@ -7635,29 +7830,53 @@ func (x *Segment) Visit(v state.Visitor) {
 func (x *SegmentChanged) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Customer).String(x.Segment).String(x.Reason).Struct(e, &x.Policy))
+		if e.Level() >= feature.Recipients && (len(x.Recipients) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] }))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Customer).String(&x.Segment).String(&x.Reason)
 		state.VisitStruct(v, "policy", &x.Policy)
+		if d.Level() >= feature.Recipients && d.VisitsRare(false) {
+			state.VisitStructs(v, "recipients", &x.Recipients)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(20+len(x.Customer)+len(x.Segment)+len(x.Reason)).AddStruct(true, &x.Policy)
+		if b.Level() >= feature.Recipients && (len(x.Recipients) > 0) {
+			b.Add(5).AddStructs(len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] })
+		}
 	} else {
 		v.String("customer", &x.Customer)
 		v.String("segment", &x.Segment)
 		v.String("reason", &x.Reason)
 		state.VisitStruct(v, "policy", &x.Policy)
+		if v.Level() >= feature.Recipients && state.VisitsRare(v, len(x.Recipients) > 0) {
+			state.VisitStructs(v, "recipients", &x.Recipients)
+		}
 	}
 }
 
 func (x *SegmentWalk) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Int(x.Policy).Int(x.ShardsDone))
+		if e.Level() >= feature.StateTopics && (x.Outputs != 0) {
+			e.End(e.Fields(1).Int(x.Outputs))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).Int(&x.Policy).Int(&x.ShardsDone)
+		if d.Level() >= feature.StateTopics && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.Outputs)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(18)
+		if b.Level() >= feature.StateTopics && (x.Outputs != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.Int("policy", &x.Policy)
 		v.Int("shards_done", &x.ShardsDone)
+		if v.Level() >= feature.StateTopics && state.VisitsRare(v, x.Outputs != 0) {
+			v.Int("outputs", &x.Outputs)
+		}
 	}
 }
 

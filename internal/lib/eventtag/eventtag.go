@@ -125,6 +125,9 @@ func (t *Tags) IsRequired() bool { return t.Rules&(Required|Till) == Required ||
 // Name returns a field's name on the wire, or "" if it has none. A struct whose Visit method is
 // written by hand has the tag wire instead of v.
 func Name(tag reflect.StructTag) string {
+	if tag.Get("until") != "" { // documents are read and written at the highest level
+		return ""
+	}
 	if name := tag.Get("v"); name != "" {
 		return name
 	}
