@@ -103,6 +103,8 @@ func TestOutputExamples(t *testing.T) {
 			v.Coupons = make([]event.BundledCoupon, 1)
 		case *event.CustomerMerged:
 			v.Link = &event.LinkEvidence{}
+		case *event.CustomerState:
+			v.Consents = make([]event.ConsentChoice, 1)
 		case *event.CustomerSplit:
 			v.Link = &event.LinkEvidence{}
 		}

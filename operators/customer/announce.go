@@ -17,6 +17,7 @@ type announcer struct {
 	backlog  *backlog
 	reporter *reporter
 	segments *segmentFollower
+	states   *stateReporter
 	ledgers  *ledgerStore
 
 	seek        operators.Out[event.MemberUpdated]
@@ -51,7 +52,8 @@ func (an *announcer) runTask(t *Task) {
 	}
 }
 
-// assignMember gives a member its new customer. One that is no founder any more leaves the counts and the segments.
+// assignMember gives a member its new customer. One that is no founder any more leaves the counts, the segments and
+// the topic of states.
 func (an *announcer) assignMember(key, label string, a *Assignment) {
 	r := resident{key: key, Member: *an.roster.members.Stored(an.c, key)}
 	if !a.Founder && len(r.Stages) > 0 {
@@ -60,6 +62,9 @@ func (an *announcer) assignMember(key, label string, a *Assignment) {
 	}
 	if !a.Founder && r.Following != nil && !planted.Is("segment: an alias stays in its segments") {
 		an.segments.endFollowing(&r.Member, event.SegmentMerged)
+	}
+	if !a.Founder {
+		an.states.withdrawState(&r.Member)
 	}
 	if a.HoldOuts != nil {
 		an.ledgers.recordChange(&r, a.HoldOuts, an.policies.holdOuts)

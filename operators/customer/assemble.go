@@ -25,6 +25,7 @@ func (v *view) assemble(o *Operator) {
 		traits: &v.traits, locations: o.Locations, calibration: o.Calibration, inactivityChecks: o.inactivityChecks,
 		catalogue: reference.Catalogue{Products: o.Products, Styles: o.Styles},
 	}
+	v.states = stateReader{call: c, histories: &v.histories, totals: &v.totals, consents: &v.consents}
 	v.backlog = backlog{call: c, tasks: o.tasks, arrivals: o.arrivals}
 	v.forwarder = forwarder{
 		call: c, forward: o.Forward, seek: o.Seek, relaySteps: &o.relaySteps, forwardings: o.forwardings, relayQueue: o.relayQueue,
@@ -59,6 +60,9 @@ func (tx *txn) assemble(o *Operator) {
 		call: c, consents: &tx.consents, profiles: &tx.profiles,
 		reporter: &tx.reporter, segmented: o.Segmented, segmentTimer: o.segmentTimer,
 	}
+	tx.listings = stateReporter{
+		call: c, states: &tx.states, profiles: &tx.profiles, reporter: &tx.reporter, changed: o.StateChanged,
+	}
 	tx.valuer = valuer{
 		call: c, profiles: &tx.profiles,
 		inactivityTimer: o.inactivityTimer, inactivityChecks: o.inactivityChecks,
@@ -67,6 +71,7 @@ func (tx *txn) assemble(o *Operator) {
 	tx.publisher = publisher{
 		call: c, profiles: &tx.profiles, journeys: &tx.journeys, surveys: &tx.surveys, reporter: &tx.reporter,
 		segments: &tx.segments, valuer: &tx.valuer, requestAction: o.RequestAction, requests: &o.Requests,
+		states: &tx.listings,
 	}
 
 	tx.linkIndex = linkIndex{call: c, awaited: o.awaited, withdrawn: o.withdrawn}
@@ -78,6 +83,7 @@ func (tx *txn) assemble(o *Operator) {
 		call: c, backlog: &tx.backlog, data: &tx.data, consents: &tx.consents, histories: &tx.histories,
 		brands: &tx.brands, reporter: &tx.reporter, segments: &tx.segments, valuer: &tx.valuer,
 		placed: o.Placed, expired: o.Expired, expireIdentifier: o.ExpireIdentifier, expirySteps: &o.expirySteps,
+		states: &tx.listings,
 	}
 	tx.mover = mover{
 		call: c, forwarder: &tx.forwarder, data: &tx.data, brands: &tx.brands,
@@ -86,6 +92,7 @@ func (tx *txn) assemble(o *Operator) {
 	tx.announcer = announcer{
 		call: c, backlog: &tx.backlog, reporter: &tx.reporter, segments: &tx.segments, seek: o.Seek, merged: o.Merged,
 		split: o.Split, succeeded: o.Succeeded, alert: o.Alert, successions: &o.Successions, ledgers: &tx.ledgers,
+		states: &tx.listings,
 	}
 	tx.regrouper = regrouper{call: c, announcer: &tx.announcer, limits: &o.limits}
 	tx.guard = consentGuard{
@@ -99,6 +106,7 @@ func (tx *txn) assemble(o *Operator) {
 		call: c, backlog: &tx.backlog, journeys: &tx.journeys, guard: &tx.guard, histories: &tx.histories, seek: o.Seek,
 		data: &tx.data, reporter: &tx.reporter, segments: &tx.segments, valuer: &tx.valuer,
 		linkIndex: &tx.linkIndex, partitioner: &tx.partitioner, placed: o.Placed, erase: o.Erase, erased: o.Erased,
+		states: &tx.listings,
 	}
 	tx.retention = retentionChecker{
 		call: c, backlog: &tx.backlog, profiles: &tx.profiles, consents: &tx.consents, traits: &tx.traits,

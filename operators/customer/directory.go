@@ -7,7 +7,7 @@ import (
 	"anabranch.dev/operators/event"
 )
 
-// Directory publishes merges, splits and values of customers. Its key is a customer id.
+// Directory publishes merges, splits, values and states of customers. Its key is a customer id.
 //
 // A customer's home can change but the id does not, so records are numbered here without gaps,
 // and the higher version of a value wins whichever home it came from. The one row leads from
@@ -22,10 +22,13 @@ type Directory struct {
 	Erased operators.In[event.CustomerErased] `name:"customer.erased" call:"eraseEntry" erases:"customer"`
 
 	Expired operators.In[event.CustomerExpired] `name:"customer.expired" call:"expireCustomer" since:"feature.Retention"`
+	Changed operators.In[StateChanged]          `name:"state.changed" call:"publishState" since:"feature.StateTopics"`
 
 	MergedOut operators.Out[event.CustomerMerged] `name:"customer.merged" topic:"customers"`
 	SplitOut  operators.Out[event.CustomerSplit]  `name:"customer.split" topic:"customers"`
 	Value     operators.Out[event.CustomerValue]  `name:"customer.value" topic:"customers"`
+
+	States StateTopic `opts:"part"`
 
 	entries operators.Table[DirectoryEntry] `name:"entries" rows:"1" opts:"inline" erase:"remains"`
 
@@ -36,6 +39,10 @@ type Directory struct {
 type DirectoryEntry struct {
 	Identifier string `v:"identifier"` // the founder's key; empty after an erasure
 	Version    int64  `v:"version"`    // of the last value
+
+	// Moves and IsListed are those of the last [StateChanged].
+	Moves    int64 `v:"moves" since:"feature.StateTopics" rare:"true"`
+	IsListed bool  `v:"listed" since:"feature.StateTopics" rare:"true"` // the id belongs on the topic of states
 }
 
 const (
@@ -63,10 +70,12 @@ func (o *Directory) forgetIfErased(c operators.Context) {
 }
 
 func (o *Directory) publishValue(c operators.Context, e *event.CustomerValued) error {
-	if before, known := o.entries.Get(c, rowEntry); known && before.Version >= e.Version {
+	entry, known := o.entries.Get(c, rowEntry)
+	if known && entry.Version >= e.Version {
 		return nil
 	}
-	o.entries.Set(c, rowEntry, DirectoryEntry{Identifier: e.Identifier, Version: e.Version})
+	entry.Identifier, entry.Version = e.Identifier, e.Version
+	o.entries.Set(c, rowEntry, entry)
 	if e.Value != nil {
 		o.Value.Emit(c, c.Key(), e.Value)
 	}
@@ -74,6 +83,7 @@ func (o *Directory) publishValue(c operators.Context, e *event.CustomerValued) e
 }
 
 func (o *Directory) eraseEntry(c operators.Context, _ *event.CustomerErased) error {
+	o.States.reportErasure(c, o.entries)
 	o.entries.Set(c, rowEntry, DirectoryEntry{Version: erasedVersion}) // a late value must not restore it
 	operators.ForgetNumbers(c)
 	return nil
@@ -82,6 +92,7 @@ func (o *Directory) eraseEntry(c operators.Context, _ *event.CustomerErased) err
 // expireCustomer keeps a marker, and the entry of a customer who has returned by way of another home.
 func (o *Directory) expireCustomer(c operators.Context, e *event.CustomerExpired) error {
 	if entry, _ := o.entries.Get(c, rowEntry); entry.Version <= e.Version {
+		o.States.noteExpiry(c, &entry)
 		o.entries.Delete(c, rowEntry)
 		operators.ForgetNumbers(c)
 	}

@@ -69,6 +69,7 @@
 //	valuer              inactivity.go   the value as of now, and the timer for its decay
 //	reporter            report.go       tells the directory, and the counts (counts.go)
 //	segmentFollower     segment.go      live segments
+//	stateReporter       state.go        the topic of customer states; review.go catches up without an event
 //	surveyRequester     chance.go       has the chance of a purchase calibrated
 //
 // These work only in a large home:

@@ -20,6 +20,7 @@ type eraser struct {
 	data        *memberData
 	reporter    *reporter
 	segments    *segmentFollower
+	states      *stateReporter
 	valuer      *valuer
 	linkIndex   *linkIndex
 	partitioner *partitioner
@@ -67,7 +68,7 @@ func (er *eraser) excludeMember(key string, m Member, e *event.MemberUpdated) {
 	}
 	er.removeMember(key, e.Leave)
 	er.partitioner.partitionHome(nil)
-	if er.policies.segments.anyLive { // those who stay have lost its facts and consents
+	if er.policies.reviewsAll() { // those who stay have lost its facts and consents
 		er.segments.reviewHome()
 	}
 }
@@ -163,6 +164,7 @@ func (er *eraser) removeMember(key, reason string) {
 		er.releaseData(key)
 	}
 	er.deleteMemberData(&resident{key: key, Member: m})
+	er.states.withdrawState(&m)
 	er.roster.members.Delete(er.c, key)
 	er.placed.Emit(er.c, key, &event.MemberPlaced{Move: m.Moves})
 	if reason == identity.Erased {
@@ -215,6 +217,7 @@ func (er *eraser) eraseMember(key string, at state.Time) {
 	er.deleteMemberData(&r)
 	er.reporter.emitStageMoves(r.Stages, nil)
 	er.segments.endFollowing(&r.Member, event.SegmentErased)
+	er.states.withdrawState(&r.Member)
 	r.Erased, r.Customer, r.Stages = true, "", nil
 	r.TimelineRows, r.Consents, r.Whereabouts = 0, 0, Whereabouts{}
 	er.roster.members.Set(er.c, key, r.Member)

@@ -33,6 +33,7 @@ type expirer struct {
 	brands    *brandKeeper
 	reporter  *reporter
 	segments  *segmentFollower
+	states    *stateReporter
 	valuer    *valuer
 
 	placed           operators.Out[event.MemberPlaced]
@@ -76,6 +77,7 @@ func (ex *expirer) emptyMember(key string, e *identity.Expiry) {
 	ex.reporter.emitStageMoves(m.Stages, nil)
 	ex.segments.endFollowing(&m, event.SegmentExpired)
 	ex.segments.cancelReview(m.OwnID)
+	ex.states.withdrawExpired(&m)
 	if m.Published {
 		ex.expired.Emit(ex.c, m.OwnID, &event.CustomerExpired{Version: m.Version})
 	}

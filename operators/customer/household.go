@@ -131,5 +131,7 @@ func (er *eraser) emptyMember(key string, m Member) {
 	er.roster.members.Set(er.c, key, m)
 	if er.large != nil {
 		er.large.Dirty = true
+	} else if er.policies.publishesStates {
+		er.segments.reviewHome()
 	}
 }

@@ -50,6 +50,9 @@ type Member struct {
 
 	// IsTierEarned says that Tier is above the lowest, and was valued at feature.EarnedValue; see legacy_tier.go.
 	IsTierEarned bool `v:"tier_earned" since:"feature.EarnedValue" rare:"true"`
+
+	// StateHash stands for the state that was last sent for OwnID. It is 0 if the id is not on the topic; see state.go.
+	StateHash uint64 `v:"state_hash" since:"feature.StateTopics" rare:"true"`
 }
 
 // MostBytes implements operators.Sized.
@@ -67,6 +70,9 @@ func (m *Member) MostBytes() int {
 	}
 	if m.UnlinkedAt != 0 {
 		n += 12
+	}
+	if m.StateHash != 0 {
+		n += 64 // with the rare fields before it
 	}
 	if m.Retention != nil {
 		n += 48

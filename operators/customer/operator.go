@@ -45,6 +45,8 @@ type Operator struct {
 	SaleLed   operators.Out[event.SaleLed]         `name:"sale.led" since:"feature.ServiceRouting" shared:"true"` // to the service desk
 	Segmented operators.Out[livesegment.Segmented] `name:"customer.segmented" since:"feature.Segments"`           // to the memberships
 
+	StateChanged operators.Out[StateChanged] `name:"state.changed" since:"feature.StateTopics"` // to the directory
+
 	Requests    identity.Requests `opts:"part"`
 	Successions Successions       `opts:"part" shared:"true"`
 	Credit      credit.Ports      `opts:"part" shared:"true"`
@@ -67,7 +69,7 @@ type Operator struct {
 	inactivityTimer operators.Timer `name:"look" call:"checkInactivity"`  // id: customer
 	workTimer       operators.Timer `name:"work" call:"continueWork"`     // takes the next step of a large home
 	ratesTimer      operators.Timer `name:"rates" call:"checkRates"`      // id: identifier
-	segmentTimer    operators.Timer `name:"review" call:"reviewSegments"` // id: customer
+	segmentTimer    operators.Timer `name:"review" call:"reviewCustomer"` // id: customer
 	brandTimer      operators.Timer `name:"brand" call:"reviewBrand"`     // id: brand
 
 	// relaySteps drains relayQueue.

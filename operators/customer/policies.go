@@ -24,6 +24,8 @@ type homePolicies struct {
 	segments segmentRules
 	holdOuts []event.HoldOutPeriod
 
+	publishesStates bool // the topic of customer states is on
+
 	countsSales                bool
 	keepsBrands, mayHaveBrands bool // see [policy.KeepsBrandCustomers]
 
@@ -51,10 +53,14 @@ func (p *homePolicies) reload(c operators.Context) {
 	p.keepsBrands, p.mayHaveBrands = policy.KeepsBrandCustomers(c, p.table)
 	p.mayHaveWallets = p.table.Get(c, policy.NameCoupons) != nil
 	p.segments.setPolicy(policy.Segments(c, p.table))
+	p.publishesStates = policy.Outputs(c, p.table).Outputs.CustomerStates
 	persons := policy.Identity(c, p.table)
 	p.shortestRetention = persons.Identity.ShortestRetention()
 	p.needsWalks = persons.Version == 0 && p.shortestRetention != 0 && p.walks.Get(c, retention.Key) == nil
 }
+
+// reviewsAll reports whether any customer may need a review when their identifiers change; see review.go.
+func (p *homePolicies) reviewsAll() bool { return p.segments.anyLive || p.publishesStates }
 
 // loadForProfiles reads the policies that a view needs to build profiles.
 func (p *homePolicies) loadForProfiles(r operators.Reader) {

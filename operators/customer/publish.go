@@ -19,6 +19,7 @@ type publisher struct {
 	journeys *journeyStore
 	reporter *reporter
 	segments *segmentFollower
+	states   *stateReporter
 	valuer   *valuer
 	surveys  *surveyRequester
 
@@ -40,6 +41,9 @@ func (pb *publisher) publishCustomer(id string, membersChanged bool, trigger *ev
 	mayHaveReminders := newest != 0
 	if newest == 0 {
 		mayHaveReminders = pb.publishEarlyID(id, list, membersChanged, trigger)
+	}
+	if pb.policies.publishesStates {
+		pb.states.reportChange(id, list)
 	}
 	triggers := trigger != nil && !passiveKinds[trigger.Kind]
 	if !changed && !triggers {
@@ -171,7 +175,7 @@ func (pb *publisher) resumeAllTimers() {
 
 // resumeTimers sets those of a customer's timers that they may lack.
 func (pb *publisher) resumeTimers(founder *Member) {
-	if pb.policies.segments.anyLive || founder.Following != nil {
+	if pb.policies.reviewsAll() || founder.Following != nil {
 		pb.segments.reviewSoon(founder)
 	}
 	pb.valuer.resumeCheck(founder)

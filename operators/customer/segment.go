@@ -136,26 +136,15 @@ func (sf *segmentFollower) reviewSoon(founder *Member) {
 // reviewHome is reviewSoon for all customers who are followed, or may have to be.
 func (sf *segmentFollower) reviewHome() {
 	sf.roster.members.Each(sf.c, "", func(_ string, m *Member) {
-		if m.Following != nil || sf.policies.segments.anyLive && m.OwnID == sf.roster.customerID(m.Customer) {
+		if m.Following != nil || sf.policies.reviewsAll() && m.OwnID == sf.roster.customerID(m.Customer) {
 			sf.reviewSoon(m)
 		}
 	})
 }
 
-// reviewSegments judges a customer without an event of theirs.
-func (o *Operator) reviewSegments(c operators.Context, id string) error {
-	tx := o.beginTxn(c)
-	if tx.backlog.isBusy() {
-		o.segmentTimer.Set(c, id, c.LogTime()+state.Second)
-	} else {
-		tx.segments.reviewCustomer(id)
-	}
-	tx.scheduler.finishCall()
-	return nil
-}
-
-func (sf *segmentFollower) reviewCustomer(id string) {
-	list, reason := sf.roster.relevantMembers(id), event.SegmentByTime
+// reviewSegments judges a customer whose review is due. list has their relevant members.
+func (sf *segmentFollower) reviewSegments(id string, list []resident) {
+	reason := event.SegmentByTime
 	if i := founderIndex(list, id); i >= 0 && list[i].Following != nil {
 		f := *list[i].Following
 		if f.Policy == sf.policies.segments.policy.Version && sf.c.LogTime() < f.Due { // early, because identifiers have come or gone
@@ -165,14 +154,4 @@ func (sf *segmentFollower) reviewCustomer(id string) {
 		list[i].Following = &f
 	}
 	sf.followSegments(id, list, reason)
-}
-
-// reviewForWalk answers a [livesegment.Walker]. Without a consent nobody is followed, so most homes have nothing to do.
-func (o *Operator) reviewForWalk(c operators.Context, _ *event.SegmentWalk) error {
-	if o.consents.Count(c) > 0 {
-		tx := o.beginTxn(c)
-		tx.segments.reviewHome()
-		tx.scheduler.finishCall()
-	}
-	return nil
 }

@@ -26,6 +26,7 @@ type txn struct {
 	// Valuing and publishing customers.
 	reporter  reporter
 	segments  segmentFollower
+	listings  stateReporter
 	valuer    valuer
 	surveys   surveyRequester
 	publisher publisher
@@ -154,6 +155,8 @@ func (tx *txn) dispatchMessage(e *event.MemberUpdated) {
 	case e.Survey != nil:
 		tx.eraser.answerSurvey(e.Identifier, &m, e.Survey)
 	case m.Erased:
+	case e.WantsState:
+		tx.listings.repeatState(&m)
 	case e.Route != nil && e.Route.Kind == event.RouteEmpty:
 		tx.eraser.emptyMember(e.Identifier, m)
 	case e.Route != nil && e.Route.Kind == identity.RouteBequest:

@@ -18,6 +18,7 @@ type view struct {
 	traits    traitStore
 	ledgers   ledgerStore
 	profiles  profileReader
+	states    stateReader
 	backlog   backlog
 	forwarder forwarder
 }

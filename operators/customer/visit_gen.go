@@ -50,8 +50,28 @@ func (o *Directory) Declare(d *operators.Declaration) {
 	o.Erased.Erases = "customer"
 	o.Expired = operators.On(d, "customer.expired", o.expireCustomer)
 	o.Expired.Since = feature.Retention
+	o.Changed = operators.On(d, "state.changed", o.publishState)
+	o.Changed.Since = feature.StateTopics
+	o.States.Declare(d)
 	o.entries = operators.Keeps[DirectoryEntry](d, "entries", operators.Inline(), operators.MaxRows(1), operators.Erase("remains"))
 	o.entryQuery = operators.Answers(d, "entry", o.queryEntry)
+}
+
+// Declare implements [operators.Operator].
+func (o *StateTopic) Declare(d *operators.Declaration) {
+	o.State = operators.Emits[event.CustomerState](d, "customer.state")
+	o.State.Sink = &operators.Sink{Topic: "customer-states"}
+	o.State.Since = feature.StateTopics
+	o.Deleted = operators.Emits[operators.Tombstone](d, "customer.deleted")
+	o.Deleted.Sink = &operators.Sink{Topic: "customer-states"}
+	o.Deleted.Since = feature.StateTopics
+	o.Erased = operators.Emits[event.CustomerErased](d, "customer.erased")
+	o.Erased.Sink = &operators.Sink{Topic: "customers"}
+	o.Erased.Since = feature.StateTopics
+	o.Ask = operators.Emits[event.MemberUpdated](d, "member.sought")
+	o.Ask.Since = feature.StateTopics
+	o.Policies = operators.Reads[event.Policy](d, "policies")
+	o.expiries = operators.Keeps[RecentExpiry](d, "expiries", operators.Lifetime(leaveDelay), operators.Erase("by_handler"))
 }
 
 // Declare implements [operators.Operator].
@@ -80,6 +100,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.SaleLed.Since = feature.ServiceRouting
 	o.Segmented = operators.Emits[livesegment.Segmented](d, "customer.segmented")
 	o.Segmented.Since = feature.Segments
+	o.StateChanged = operators.Emits[StateChanged](d, "state.changed")
+	o.StateChanged.Since = feature.StateTopics
 	o.AnswerSurvey = operators.Emits[calibration.Tally](d, "survey.answered")
 	o.AnswerSurvey.Since = feature.CalibratedChance
 	o.RequestSurvey = operators.Emits[calibration.Request](d, "survey.requested")
@@ -111,7 +133,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.inactivityTimer = operators.OnTimer(d, "look", operators.LogClock, o.checkInactivity)
 	o.workTimer = operators.OnTimer(d, "work", operators.LogClock, o.continueWork)
 	o.ratesTimer = operators.OnTimer(d, "rates", operators.LogClock, o.checkRates)
-	o.segmentTimer = operators.OnTimer(d, "review", operators.LogClock, o.reviewSegments)
+	o.segmentTimer = operators.OnTimer(d, "review", operators.LogClock, o.reviewCustomer)
 	o.brandTimer = operators.OnTimer(d, "brand", operators.LogClock, o.reviewBrand)
 	o.relaySteps = operators.OnSteps(d, "relay", operators.Steps{Bound: relayBatch, Since: feature.SteppedScans, Pace: operators.Context.LogTime}, o.relayQueued)
 	o.expirySteps = operators.OnSteps(d, "expire", operators.Steps{Bound: customersPerCheck}, o.checkRetention)
@@ -197,13 +219,26 @@ func (x *Arrival) Visit(v state.Visitor) {
 func (x *DirectoryEntry) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).String(x.Identifier).Int(x.Version))
+		if e.Level() >= feature.StateTopics && (x.Moves != 0 || x.IsListed) {
+			e.End(e.Fields(2).Int(x.Moves).Bool(x.IsListed))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Identifier).Int(&x.Version)
+		if d.Level() >= feature.StateTopics && d.VisitsRare(false) {
+			d.Fields(2).Int(&x.Moves).Bool(&x.IsListed)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(14 + len(x.Identifier))
+		if b.Level() >= feature.StateTopics && (x.Moves != 0 || x.IsListed) {
+			b.Add(10)
+		}
 	} else {
 		v.String("identifier", &x.Identifier)
 		v.Int("version", &x.Version)
+		if v.Level() >= feature.StateTopics && state.VisitsRare(v, x.Moves != 0 || x.IsListed) {
+			v.Int("moves", &x.Moves)
+			v.Bool("listed", &x.IsListed)
+		}
 	}
 }
 
@@ -216,6 +251,19 @@ func (x *DirectoryQuestion) Visit(v state.Visitor) {
 		b.Add(5 + len(x.Customer))
 	} else {
 		v.String("customer", &x.Customer)
+	}
+}
+
+func (x *RecentExpiry) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Moves).Int(int64(x.Until)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Moves).Int((*int64)(&x.Until))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("moves", &x.Moves)
+		v.Time("until", &x.Until)
 	}
 }
 
@@ -467,18 +515,21 @@ func (x *Member) Visit(v state.Visitor) {
 		e.End(e.Fields(16).String(x.OwnID).Int(int64(x.FirstSeen)).String(x.Customer).Bool(x.Published).String(x.AliasOf).Int(x.Version).String(x.Tier).String(x.Stage).
 			String(x.Strategy).Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).Bool(x.Identified).Int(x.TimelineRows).Int(x.Consents).
 			Struct(e, &x.Whereabouts).Int(x.Moves).Bool(x.Erased))
-		if e.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned) {
+		if e.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
 			e.End(e.Fields(1).Optional(e, x.Following != nil, x.Following))
 		}
-		if e.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned) {
+		if e.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
 			e.End(e.Fields(7).Bool(x.IsFirstIndirect).Int(int64(x.FirstDirect)).Int(int64(x.ContestedSince)).Bool(x.LacksRetailerEvent).Bool(x.WasSplitOff).
 				Structs(e, len(x.Splits), func(i int) state.Visitable { return &x.Splits[i] }).Int(int64(x.UnlinkedAt)))
 		}
-		if e.Level() >= feature.Retention && (x.Retention != nil || x.IsTierEarned) {
+		if e.Level() >= feature.Retention && (x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
 			e.End(e.Fields(1).Optional(e, x.Retention != nil, x.Retention))
 		}
-		if e.Level() >= feature.EarnedValue && (x.IsTierEarned) {
+		if e.Level() >= feature.EarnedValue && (x.IsTierEarned || x.StateHash != 0) {
 			e.End(e.Fields(1).Bool(x.IsTierEarned))
+		}
+		if e.Level() >= feature.StateTopics && (x.StateHash != 0) {
+			e.End(e.Fields(1).Uint(x.StateHash))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).String(&x.OwnID).Int((*int64)(&x.FirstSeen)).String(&x.Customer).Bool(&x.Published).String(&x.AliasOf).Int(&x.Version).String(&x.Tier).
@@ -501,20 +552,26 @@ func (x *Member) Visit(v state.Visitor) {
 		if d.Level() >= feature.EarnedValue && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.IsTierEarned)
 		}
+		if d.Level() >= feature.StateTopics && d.VisitsRare(false) {
+			d.Fields(1).Uint(&x.StateHash)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(88+len(x.OwnID)+len(x.Customer)+len(x.AliasOf)+len(x.Tier)+len(x.Stage)+len(x.Strategy)).
 			AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).AddStruct(true, &x.Whereabouts)
-		if b.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned) {
+		if b.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
 			b.Add(5).AddStruct(x.Following != nil, x.Following)
 		}
-		if b.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned) {
+		if b.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
 			b.Add(35).AddStructs(len(x.Splits), func(i int) state.Visitable { return &x.Splits[i] })
 		}
-		if b.Level() >= feature.Retention && (x.Retention != nil || x.IsTierEarned) {
+		if b.Level() >= feature.Retention && (x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
 			b.Add(5).AddStruct(x.Retention != nil, x.Retention)
 		}
-		if b.Level() >= feature.EarnedValue && (x.IsTierEarned) {
+		if b.Level() >= feature.EarnedValue && (x.IsTierEarned || x.StateHash != 0) {
 			b.Add(1)
+		}
+		if b.Level() >= feature.StateTopics && (x.StateHash != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.String("name", &x.OwnID)
@@ -533,10 +590,10 @@ func (x *Member) Visit(v state.Visitor) {
 		state.VisitStruct(v, "stay", &x.Whereabouts)
 		v.Int("moves", &x.Moves)
 		v.Bool("erased", &x.Erased)
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
 			state.VisitOptional(v, "following", &x.Following)
 		}
-		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned) {
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
 			v.Bool("first_indirect", &x.IsFirstIndirect)
 			v.Time("first_direct", &x.FirstDirect)
 			v.Time("contested", &x.ContestedSince)
@@ -545,11 +602,14 @@ func (x *Member) Visit(v state.Visitor) {
 			state.VisitStructs(v, "splits", &x.Splits)
 			v.Time("unlinked_at", &x.UnlinkedAt)
 		}
-		if v.Level() >= feature.Retention && state.VisitsRare(v, x.Retention != nil || x.IsTierEarned) {
+		if v.Level() >= feature.Retention && state.VisitsRare(v, x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
 			state.VisitOptional(v, "retention", &x.Retention)
 		}
-		if v.Level() >= feature.EarnedValue && state.VisitsRare(v, x.IsTierEarned) {
+		if v.Level() >= feature.EarnedValue && state.VisitsRare(v, x.IsTierEarned || x.StateHash != 0) {
 			v.Bool("tier_earned", &x.IsTierEarned)
+		}
+		if v.Level() >= feature.StateTopics && state.VisitsRare(v, x.StateHash != 0) {
+			v.Uint("state_hash", &x.StateHash)
 		}
 	}
 }
@@ -943,6 +1003,21 @@ func (x *Following) Visit(v state.Visitor) {
 		state.VisitStrings(v, "segments", &x.Segments)
 		v.Int("policy", &x.Policy)
 		v.Time("due", &x.Due)
+	}
+}
+
+func (x *StateChanged) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Optional(e, x.State != nil, x.State).String(x.Identifier).Int(x.Moves))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitOptional(v, "state", &x.State)
+		d.Fields(2).String(&x.Identifier).Int(&x.Moves)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19+len(x.Identifier)).AddStruct(x.State != nil, x.State)
+	} else {
+		state.VisitOptional(v, "state", &x.State)
+		v.String("identifier", &x.Identifier)
+		v.Int("moves", &x.Moves)
 	}
 }
 

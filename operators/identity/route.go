@@ -43,6 +43,9 @@ func FormatSequence(n int64) string {
 func (tx *txn) emitToHome(m *event.MemberUpdated) {
 	m.Move = tx.status.Move
 	if tx.status.Home == "" {
+		if m.WantsState { // its customer has expired meanwhile
+			return
+		}
 		tx.status.Home = tx.c.Key()
 		m.Name = CustomerID(tx.c.Key(), tx.status.Erasures)
 	}

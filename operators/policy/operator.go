@@ -110,6 +110,9 @@ func (o *Operator) publishPolicy(c operators.Context, e *event.PolicyPublished) 
 			o.BeginWalk.Emit(c, NameSegments, &event.SegmentWalk{Policy: p.Version})
 		}
 	}
+	if p.Outputs != nil && p.Outputs.CustomerStates && !e.Shadow {
+		o.BeginWalk.Emit(c, NameSegments, &event.SegmentWalk{Outputs: p.Version})
+	}
 	if p.Identity != nil && !e.Shadow {
 		o.planRetention(c, &p, n.InForce)
 	}

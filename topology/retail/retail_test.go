@@ -51,7 +51,7 @@ func TestPlanTopics(t *testing.T) {
 		if got, want := topic.First, topic.Alias == retail.TopicReference; got != want {
 			t.Errorf("topic %s: First = %v; want %v", topic.Alias, got, want)
 		}
-		if got, want := topic.Compacted, topic.Alias == retail.TopicStockLevels; got != want {
+		if got, want := topic.Compacted, topic.Alias == retail.TopicStockLevels || plan.StateTopic(topic.Alias) != nil; got != want {
 			t.Errorf("topic %s: Compacted = %v; want %v", topic.Alias, got, want)
 		}
 	}

@@ -65,7 +65,8 @@ var customerEntries = []accessEntry{
 	fixedEntry(eventAccess{rule: access.OperatorsOnly}, &event.SubjectErased{}),
 
 	fixedEntry(recordAccess{namesCustomer: true}, &event.CustomerMerged{}, &event.CustomerSplit{},
-		&event.CustomerValue{}, &event.SegmentChanged{}, &event.IdentityAlert{}),
+		&event.CustomerValue{}, &event.SegmentChanged{}, &event.IdentityAlert{}, &event.CustomerState{},
+		&event.CustomerErased{}),
 	entryFor(func(a *customer.Item) answerAccess {
 		return answerAccess{forBrands: func(r reading) (state.Visitable, error) {
 			part := *a

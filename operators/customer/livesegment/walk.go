@@ -1,6 +1,7 @@
 package livesegment
 
 import (
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -9,7 +10,7 @@ import (
 
 // Walker has every home review its segments after a new policy, since nothing else reaches a silent customer
 // who is not followed yet. It has a key in each shard, which lists the homes there and then passes the walk on.
-// A customer who moves past the walk is reviewed on arrival.
+// A customer who moves past the walk is reviewed on arrival. The topic of customer states is filled by the same walk.
 type Walker struct {
 	Begun operators.In[event.SegmentWalk] `name:"segments.walk" call:"beginShard" since:"feature.Segments"`
 
@@ -38,14 +39,19 @@ const (
 
 // beginShard replaces the walk for an earlier policy, if it has caught up with that.
 func (o *Walker) beginShard(c operators.Context, e *event.SegmentWalk) error {
-	o.progress.Set(c, "", WalkProgress{Walk: *e})
+	walk := *e
+	if before := o.progress.Stored(c, ""); before != nil && c.Level() >= feature.StateTopics { // it may be for the other policy
+		walk.Policy, walk.Outputs = max(walk.Policy, before.Walk.Policy), max(walk.Outputs, before.Walk.Outputs)
+	}
+	o.progress.Set(c, "", WalkProgress{Walk: walk})
 	o.steps.Start(c, "")
 	return nil
 }
 
 func (o *Walker) visitHomes(c operators.Context, _ string) (operators.Progress, error) {
 	p, _ := o.progress.Get(c, "")
-	if policy.Segments(c, o.Policies).Version < p.Walk.Policy { // it has not reached this group yet
+	if policy.Segments(c, o.Policies).Version < p.Walk.Policy ||
+		policy.Outputs(c, o.Policies).Version < p.Walk.Outputs { // it has not reached this group yet
 		o.steps.Set(c, "", c.LogTime()+state.Second)
 		return operators.Done(), nil
 	}
@@ -60,7 +66,7 @@ func (o *Walker) visitHomes(c operators.Context, _ string) (operators.Progress, 
 	o.progress.Delete(c, "")
 	done := p.Walk.ShardsDone + 1
 	if key := operators.FindNextShard(c, done); key != "" {
-		o.PassOn.Emit(c, key, &event.SegmentWalk{Policy: p.Walk.Policy, ShardsDone: done})
+		o.PassOn.Emit(c, key, &event.SegmentWalk{Policy: p.Walk.Policy, Outputs: p.Walk.Outputs, ShardsDone: done})
 	}
 	return operators.Done(), nil
 }

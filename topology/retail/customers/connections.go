@@ -52,6 +52,8 @@ func (s *stages) connectIdentities(b *topology.Builder, master *masterdata.Featu
 	topology.Connect(b, s.customer.Merged, s.directory.Merged)
 	topology.Connect(b, s.customer.Split, s.directory.Split)
 	topology.Connect(b, s.customer.Valued, s.directory.Valued)
+	topology.Connect(b, s.customer.StateChanged, s.directory.Changed, aside)
+	topology.Connect(b, s.directory.States.Ask, s.identifier.Routed, aside)
 	topology.Connect(b, s.customer.Brands.Listed, s.brandDirectory.Listed, aside)
 	topology.Connect(b, s.customer.Segmented, s.membership.Segmented, aside)
 	topology.Connect(b, master.Policy.BeginWalk, s.walker.Begun, aside)
