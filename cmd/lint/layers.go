@@ -26,8 +26,9 @@ var layers = []layer{
 	// Connectors and programs know retail's event types, but none of its operators.
 	{"events", "operator-api", "operators/event/... operators/fixed/... operators/identity/matching/... " +
 		"operators/rfid/epc/... operators/tenant/..."},
+	{"client", "events libraries", "connectors/client/..."},
 	{"connectors", "connector-api core events libraries", "connectors/..."},
-	{"programs", "connectors engine", "engine/program/... internal/app/..."},
+	{"programs", "client connectors engine", "engine/program/... internal/app/..."},
 
 	// Retail.
 	{"retail-shared", "events", "operators/atlas/... operators/bidprice/... operators/hold/... operators/placeset/... " +

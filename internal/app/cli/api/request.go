@@ -4,8 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -13,67 +11,25 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"anabranch.dev/connectors/client/transport"
 	"anabranch.dev/internal/app/cli/ui"
 )
 
 // Request is a request to a route below /v1. Create it with [Get] or [Post].
-type Request struct {
-	Header http.Header
-
-	method   string
-	segments []string // of the path, not yet escaped
-	query    url.Values
-	body     any
-}
+type Request = transport.Request
 
 // Get returns a GET request. query may be nil.
-func Get(query url.Values, segments ...string) Request {
-	return Request{method: http.MethodGet, segments: segments, query: query}
-}
+func Get(query url.Values, segments ...string) Request { return transport.Get(query, segments...) }
 
 // Post returns a POST request. body is nil, bytes to send as they are, or a value to
 // encode as JSON.
-func Post(body any, segments ...string) Request {
-	return Request{method: http.MethodPost, segments: segments, body: body}
-}
+func Post(body any, segments ...string) Request { return transport.Post(body, segments...) }
 
 // Put is [Post] with the method PUT.
-func Put(body any, segments ...string) Request {
-	return Request{method: http.MethodPut, segments: segments, body: body}
-}
+func Put(body any, segments ...string) Request { return transport.Put(body, segments...) }
 
 // Delete returns a DELETE request.
-func Delete(segments ...string) Request {
-	return Request{method: http.MethodDelete, segments: segments}
-}
-
-func (r Request) encodePath() (string, error) {
-	path, query := "v1", url.Values{}
-	maps.Copy(query, r.query)
-	for _, s := range r.segments {
-		switch s {
-		case "":
-			return "", ui.Usagef("an argument is empty; check the command line for an unset shell variable")
-		case ".", "..", "/": // routers and proxies would read these as path syntax
-			if !query.Has("key") {
-				query.Set("key", s)
-			}
-			s = "-"
-		}
-		path += "/" + url.PathEscape(s)
-	}
-	if len(query) > 0 {
-		path += "?" + query.Encode()
-	}
-	return path, nil
-}
-
-func (r Request) encodeBody() ([]byte, error) {
-	if raw, ok := r.body.([]byte); ok || r.body == nil {
-		return raw, nil
-	}
-	return json.Marshal(r.body)
-}
+func Delete(segments ...string) Request { return transport.Delete(segments...) }
 
 // Call sends a request and returns the response, both decoded and as it came.
 func Call[T any](ctx context.Context, c *Client, r Request) (v T, doc []byte, err error) {

@@ -1,18 +1,16 @@
 package retailcmd
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
+	"errors"
 	"fmt"
-	"math/big"
-	"reflect"
 	"strconv"
 	"strings"
 	"time"
 
 	"anabranch.dev/internal/app/cli/api"
 	"anabranch.dev/internal/app/cli/ui"
+	"anabranch.dev/internal/lib/tagjson"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -23,66 +21,11 @@ type answer[T any] struct{ value T }
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (a *answer[T]) UnmarshalJSON(doc []byte) error {
-	return readValue(doc, reflect.ValueOf(&a.value).Elem())
-}
-
-func readValue(doc []byte, v reflect.Value) error {
-	if doc == nil || string(doc) == "null" {
-		return nil
+	err := tagjson.Unmarshal(doc, &a.value)
+	if tooLarge, ok := errors.AsType[*tagjson.RangeError](err); ok {
+		return fmt.Errorf("%s is too large for a table; use --output json", tooLarge.Number)
 	}
-	switch p := v.Addr().Interface().(type) {
-	case json.Unmarshaler:
-		return p.UnmarshalJSON(doc)
-	case *state.Decimal:
-		value, ok := new(big.Rat).SetString(strings.Trim(string(doc), `"`))
-		if !ok || !value.Mul(value, big.NewRat(int64(state.One), 1)).IsInt() {
-			return fmt.Errorf("%s is not a decimal", doc)
-		}
-		if !value.Num().IsInt64() {
-			return fmt.Errorf("%s is too large for a table; use --output json", doc)
-		}
-		*p = state.Decimal(value.Num().Int64())
-		return nil
-	case *state.WideDecimal:
-		value, ok := state.ParseWideDecimal(strings.Trim(string(doc), `"`))
-		if !ok {
-			return fmt.Errorf("%s is not a decimal", doc)
-		}
-		*p = value
-		return nil
-	case *state.Time:
-		if doc[0] == '"' { // a duration is a number
-			var t time.Time
-			err := t.UnmarshalJSON(doc)
-			*p = state.TimeOf(t)
-			return err
-		}
-	case *[]byte: // no table shows them
-		return nil
-	}
-	switch v.Kind() {
-	case reflect.Pointer:
-		v.Set(reflect.New(v.Type().Elem()))
-		return readValue(doc, v.Elem())
-	case reflect.Slice:
-		var items []json.RawMessage
-		err := json.Unmarshal(doc, &items)
-		v.Set(reflect.MakeSlice(v.Type(), len(items), len(items)))
-		for i, item := range items {
-			err = cmp.Or(err, readValue(item, v.Index(i)))
-		}
-		return err
-	case reflect.Struct:
-		var members map[string]json.RawMessage
-		err := json.Unmarshal(doc, &members)
-		for _, f := range reflect.VisibleFields(v.Type()) {
-			if name := f.Tag.Get("v"); name != "" && f.IsExported() {
-				err = cmp.Or(err, readValue(members[name], v.FieldByIndex(f.Index)))
-			}
-		}
-		return err
-	}
-	return json.Unmarshal(doc, v.Addr().Interface())
+	return err
 }
 
 // printAnswer sends a request and prints the answer, as tables through render.

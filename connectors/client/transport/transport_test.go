@@ -1,4 +1,4 @@
-package api
+package transport
 
 import (
 	"bufio"
@@ -16,7 +16,7 @@ import (
 func TestNextAddressAfterSilence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const off, on = "127.0.0.1:1", "127.0.0.1:2"
-		c := &Client{Addr: off + "," + on, dial: func(ctx context.Context, network, address string) (net.Conn, error) {
+		dial := func(ctx context.Context, network, address string) (net.Conn, error) {
 			if address == off {
 				<-ctx.Done()
 				return nil, &net.OpError{Op: "dial", Net: network, Err: ctx.Err()}
@@ -29,16 +29,18 @@ func TestNextAddressAfterSilence(t *testing.T) {
 				}
 			}()
 			return ours, nil
-		}}
+		}
+		c := newWithDial(Config{Addresses: []string{off, on}}, dial)
 		answer, err := c.Send(t.Context(), Get(nil, "cluster"))
-		if err != nil || string(answer) != "{}" || c.LastAddr != on {
-			t.Errorf("get = %q, %v from %q; want the answer of %s", answer, err, c.LastAddr, on)
+		if err != nil || string(answer.Body) != "{}" || answer.Addr != on {
+			t.Errorf("get = %q, %v from %q; want the answer of %s", answer.Body, err, answer.Addr, on)
 		}
 	})
 }
 
 func TestLastAddressIsTriedFirst(t *testing.T) {
-	c := &Client{Addr: "a,b,c", LastAddr: "b"}
+	c := New(Config{Addresses: []string{"a", "b", "c"}})
+	c.preferAddress("b")
 	if list := strings.Join(c.orderAddresses(), " "); list != "b c a" {
 		t.Errorf("addresses = %s; want b c a", list)
 	}

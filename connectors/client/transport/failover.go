@@ -1,4 +1,4 @@
-package api
+package transport
 
 import (
 	"context"
@@ -6,10 +6,10 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
-	"anabranch.dev/internal/app/cli/ui"
 	"anabranch.dev/internal/lib/wait"
 )
 
@@ -23,54 +23,78 @@ const (
 var errHanging = errors.New("the node is not responding")
 
 // sendFunc sends one request to an address.
-type sendFunc func(ctx context.Context, addr string) ([]byte, error)
+type sendFunc func(ctx context.Context, addr string) (Response, error)
+
+// orderAddresses lists the addresses to try, starting with the preferred one.
+func (t *Transport) orderAddresses() []string {
+	first := t.preferred.Load()
+	return slices.Concat(t.addresses[first:], t.addresses[:first])
+}
+
+// preferAddress makes later requests start at addr.
+func (t *Transport) preferAddress(addr string) {
+	t.preferred.Store(int64(slices.Index(t.addresses, addr)))
+}
+
+// avoidAddress makes later requests start at the address after addr.
+func (t *Transport) avoidAddress(addr string) {
+	t.preferred.Store(int64((slices.Index(t.addresses, addr) + 1) % len(t.addresses)))
+}
 
 // tryAddresses returns the first response that any address gives. The last address is simply waited for. The first
 // that seems to hang becomes the last, since a slow node is better than none.
-func (c *Client) tryAddresses(ctx context.Context, isRead bool, send sendFunc) ([]byte, error) {
+func (t *Transport) tryAddresses(ctx context.Context, r Request, send sendFunc) (Response, error) {
+	mayRepeat := r.Idempotent || r.method == http.MethodGet
 	var errs []error
-	addrs := c.orderAddresses()
+	addrs := t.orderAddresses()
 	named := len(addrs)
 	for i := 0; i < len(addrs); i++ {
 		isLast := i == len(addrs)-1
-		answer, isSent, err := c.tryAddress(ctx, addrs[i], isRead, isLast, send)
+		answer, isSent, err := t.tryAddress(ctx, addrs[i], mayRepeat, isLast, send)
 		failure, isUnanswered := errors.AsType[*transportError](err)
 		if !isUnanswered {
-			c.LastAddr = addrs[i]
+			if r.Idempotent && IsWorthRetrying(err) { // the node may be cut off from the others
+				t.avoidAddress(addrs[i])
+			} else {
+				t.preferAddress(addrs[i])
+			}
+			answer.Addr = addrs[i]
 			return answer, err
 		}
-		c.transport.CloseIdleConnections() // this also ends the dialling that was given up
+		t.CloseIdleConnections() // this also ends the dialling that was given up
 		hangs := isHanging(err)
 		switch {
-		case isSent && !isRead:
+		case isSent && !mayRepeat:
 			if hangs {
 				failure.advice = "the request may still take effect, so it was not retried on another node"
 			}
-			return nil, failure
+			return Response{}, failure
 		case ctx.Err() != nil:
-			return nil, failure
+			return Response{}, failure
 		case hangs && !isLast && len(addrs) == named:
 			addrs = append(addrs, addrs[i])
 		default:
 			errs = append(errs, err)
 		}
 	}
-	return nil, joinFailures(errs)
+	return Response{}, joinFailures(errs)
 }
 
-// tryAddress also reports whether the request may have arrived. A write then goes to no other node, so while there
-// are others, a node must answer a probe before it gets one.
-func (c *Client) tryAddress(ctx context.Context, addr string, isRead, isLast bool, send sendFunc) (answer []byte, isSent bool, err error) {
+// tryAddress also reports whether the request may have arrived. A request that must not be repeated then goes to no
+// other node, so while there are others, a node must answer a probe before it gets such a request.
+func (t *Transport) tryAddress(
+	ctx context.Context, addr string, mayRepeat, isLast bool, send sendFunc,
+) (answer Response, isSent bool, err error) {
 	if isLast {
 		answer, err = send(ctx, addr)
 		return answer, !isDialError(err), err
 	}
-	if !isRead {
-		if err := c.probeNode(ctx, addr); err != nil {
-			return nil, false, err
+	if !mayRepeat {
+		if err := t.probeNode(ctx, addr); err != nil {
+			return Response{}, false, err
 		}
 	}
-	answer, err = c.sendWhileAlive(ctx, addr, send)
+	answer, err = t.sendWhileAlive(ctx, addr, send)
 	return answer, !isDialError(err), err
 }
 
@@ -85,41 +109,41 @@ func isDialError(err error) bool {
 
 // sendWhileAlive gives a request up once its node hangs. A node that refuses the probe does not hang: it is
 // shutting down, and finishes the requests that it has.
-func (c *Client) sendWhileAlive(ctx context.Context, addr string, send sendFunc) ([]byte, error) {
+func (t *Transport) sendWhileAlive(ctx context.Context, addr string, send sendFunc) (Response, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	var watchdog sync.WaitGroup
 	defer watchdog.Wait()
 	defer cancel(nil)
 	watchdog.Go(func() {
 		for wait.Sleep(ctx, probeEvery) {
-			if isHanging(c.probeNode(ctx, addr)) {
+			if isHanging(t.probeNode(ctx, addr)) {
 				cancel(errHanging)
 			}
 		}
 	})
 	answer, err := send(ctx, addr)
-	if errors.Is(err, context.Canceled) { // HTTP/2 does not pass the cause on
-		return nil, explainTransportError(addr, context.Cause(ctx))
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) { // HTTP/2 does not pass the cause on
+		return Response{}, t.explainTransportError(addr, context.Cause(ctx))
 	}
 	return answer, err
 }
 
 // probeNode returns nil if the node responds at all, with whatever status. One that still reads its files
 // keeps requests waiting, and so counts as hanging.
-func (c *Client) probeNode(ctx context.Context, addr string) error {
+func (t *Transport) probeNode(ctx context.Context, addr string) error {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, baseURL(addr)+"/healthz", nil)
+	req, err := t.newRequest(ctx, http.MethodGet, addr, "healthz", nil)
 	if err != nil {
-		return ui.Usagef("--addr %s: %w", addr, err)
+		return err
 	}
-	resp, err := c.http.Do(req)
+	resp, err := t.http.Do(req)
 	if err != nil {
-		return explainTransportError(addr, err)
+		return t.explainTransportError(addr, err)
 	}
 	_, err = io.Copy(io.Discard, resp.Body) // so that the connection is used again
 	if err := errors.Join(err, resp.Body.Close()); err != nil {
-		return explainTransportError(addr, err)
+		return t.explainTransportError(addr, err)
 	}
 	if resp.Header.Get("Anabranch-Starting") != "" {
 		return &transportError{text: addr + ": the node is starting", cause: errHanging}

@@ -1,4 +1,4 @@
-package api
+package transport
 
 import (
 	"bufio"
@@ -46,6 +46,8 @@ func (p *pipeNodes) serveConn(conn net.Conn, port string) {
 }
 
 func TestNodeThatHangs(t *testing.T) {
+	idempotent := Post(nil, "x")
+	idempotent.Idempotent = true
 	for _, tt := range []struct {
 		name                        string
 		request                     Request
@@ -55,19 +57,22 @@ func TestNodeThatHangs(t *testing.T) {
 		{"a read goes on", Get(nil, "x"), 0, 0, 3 * time.Second, "1 2", "2"},
 		{"a write passes it by", Post(nil, "x"), 0, 0, 2 * time.Second, "2", "2"},
 		{"a write is never repeated", Post(nil, "x"), time.Second, time.Second, 3 * time.Second, "1", ""},
+		{"an idempotent write is repeated", idempotent, time.Second, time.Second, 3 * time.Second, "1 2", "2"},
 		{"a slow node is waited for", Get(nil, "x"), time.Hour, 20 * time.Second, 20 * time.Second, "1", "1"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
 			nodes := &pipeNodes{freezesAt: began.Add(tt.freezesAfter), takes: tt.takes}
-			c := &Client{Addr: "127.0.0.1:1,127.0.0.1:2", dial: func(_ context.Context, _, address string) (net.Conn, error) {
+			dial := func(_ context.Context, _, address string) (net.Conn, error) {
 				ours, theirs := net.Pipe()
 				go nodes.serveConn(theirs, strings.TrimPrefix(address, "127.0.0.1:"))
 				return ours, nil
-			}}
-			answer, err := c.Send(t.Context(), tt.request)
+			}
+			c := newWithDial(Config{Addresses: []string{"127.0.0.1:1", "127.0.0.1:2"}}, dial)
+			response, err := c.Send(t.Context(), tt.request)
+			answer := response.Body
 			synctest.Wait()
-			c.http.CloseIdleConnections()
+			c.CloseIdleConnections()
 			got := strings.Join(nodes.got, " ")
 			if string(answer) != tt.answer || got != tt.got || time.Since(began) > tt.within || IsTemporary(err) != (tt.answer == "") {
 				t.Errorf("%s: Send() = %q, %v after %v, sent to %s; want %q within %v, sent to %s", tt.name, answer, err, time.Since(began), got, tt.answer, tt.within, tt.got)
@@ -82,9 +87,9 @@ func TestNodeThatStartsIsPassedBy(t *testing.T) {
 	running := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "ok") }))
 	defer running.Close()
 	for _, r := range []Request{Get(nil, "x"), Post(nil, "x")} {
-		c := &Client{Addr: starting.URL + "," + running.URL, dial: new(net.Dialer).DialContext}
-		if answer, err := c.Send(t.Context(), r); string(answer) != "ok" {
-			t.Errorf("Send(%s) = %q, %v; want the second node's answer", r.method, answer, err)
+		c := New(Config{Addresses: []string{starting.URL, running.URL}})
+		if answer, err := c.Send(t.Context(), r); string(answer.Body) != "ok" {
+			t.Errorf("Send(%s) = %q, %v; want the second node's answer", r.method, answer.Body, err)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package api
+package transport
 
 import (
 	"bufio"
@@ -8,12 +8,12 @@ import (
 	"net/http"
 	"strings"
 	"time"
-
-	"anabranch.dev/internal/app/cli/ui"
 )
 
-// Feed is an open stream of server-sent events.
+// Feed is an open stream of server-sent events. It is not safe for concurrent use.
 type Feed struct {
+	Addr string // the node that serves the stream
+
 	lines    *bufio.Reader
 	cancel   context.CancelFunc
 	watchdog *time.Timer // cancels the request to a node that hangs
@@ -26,20 +26,19 @@ type FeedEvent struct{ ID, Type, Data string }
 const feedSilence = 45 * time.Second
 
 // OpenFeed connects to the first node that serves the stream.
-func (c *Client) OpenFeed(ctx context.Context, r Request) (*Feed, error) {
-	if err := c.initTransport(); err != nil {
-		return nil, err
-	}
+func (t *Transport) OpenFeed(ctx context.Context, r Request) (*Feed, error) {
 	path, err := r.encodePath()
 	if err != nil {
 		return nil, err
 	}
 	var errs []error
-	for _, addr := range c.orderAddresses() {
+	for _, addr := range t.orderAddresses() {
 		ctx, cancel := context.WithCancelCause(ctx)
-		f := &Feed{cancel: func() { cancel(nil) }, watchdog: time.AfterFunc(2*dialTimeout, func() { cancel(context.DeadlineExceeded) })}
-		if f.lines, err = c.openStream(ctx, addr, path); err == nil {
-			c.LastAddr = addr
+		f := &Feed{Addr: addr, cancel: func() { cancel(nil) }}
+		f.watchdog = time.AfterFunc(2*dialTimeout, func() { cancel(context.DeadlineExceeded) })
+		if f.lines, err = t.openStream(ctx, addr, path); err == nil {
+			f.watchdog.Stop() // the caller may take its time before the first read
+			t.preferAddress(addr)
 			return f, nil
 		}
 		f.Close()
@@ -49,18 +48,18 @@ func (c *Client) OpenFeed(ctx context.Context, r Request) (*Feed, error) {
 }
 
 // openStream returns a body that is closed when ctx ends.
-func (c *Client) openStream(ctx context.Context, addr, path string) (*bufio.Reader, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, baseURL(addr)+"/"+path, nil)
+func (t *Transport) openStream(ctx context.Context, addr, path string) (*bufio.Reader, error) {
+	req, err := t.newRequest(ctx, http.MethodGet, addr, path, nil)
 	if err != nil {
-		return nil, ui.Usagef("--addr %s: %w", addr, err)
+		return nil, err
 	}
-	resp, err := (&http.Client{Transport: c.http.Transport}).Do(req)
+	resp, err := (&http.Client{Transport: t.http.Transport}).Do(req)
 	if err != nil {
-		return nil, explainTransportError(addr, err)
+		return nil, t.explainTransportError(addr, err)
 	}
 	if !strings.HasPrefix(resp.Header.Get("Content-Type"), "text/event-stream") {
-		_, err := c.readAnswer(addr, resp)
-		return nil, cmp.Or(err, fmt.Errorf("%s: the response is not a live feed; check --addr", addr))
+		_, err := t.readAnswer(addr, resp)
+		return nil, cmp.Or(err, fmt.Errorf("%s: the response is not a live feed; check %s", addr, t.setting))
 	}
 	return bufio.NewReader(resp.Body), nil
 }
