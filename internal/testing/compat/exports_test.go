@@ -16,15 +16,16 @@ import (
 
 // wholePackages are promised with all that they export.
 var wholePackages = []string{"state", "state/codec", "operators", "operators/operatortest", "topology", "topology/stream",
-	"engine/app", "engine/app/apptest", "engine/program", "engine/program/programtest", "connectors"}
+	"engine/app", "engine/app/apptest", "engine/program", "engine/program/programtest", "connectors", "connectors/client"}
 
 // partsOfPackages are all that is promised of further packages: the docs show these names, or a whole
 // package hands them to users. The types of their fields are promised with them.
 var partsOfPackages = map[string][]string{
-	"connectors/kafka":          {"Admin", "AnyPartition", "Config", "NewAdmin", "NewProducer", "Producer", "Topic"},
-	"connectors/kafka/embedded": {"Topic"},
-	"connectors/wire":           {"Encoder", "EncoderConfig", "MarshalJSON", "NewEncoder", "Type", "UnmarshalVerbatim"},
-	"engine/core":               {"Reply"},
+	"connectors/client/transport": {"Problem"},
+	"connectors/kafka":            {"Admin", "AnyPartition", "Config", "NewAdmin", "NewProducer", "Producer", "Topic"},
+	"connectors/kafka/embedded":   {"Topic"},
+	"connectors/wire":             {"Encoder", "EncoderConfig", "MarshalJSON", "NewEncoder", "Type", "UnmarshalVerbatim"},
+	"engine/core":                 {"Reply"},
 	// The types of the topics' events come on top of these; see listTopicEvents.
 	eventPackage: {"BuyerForgotten", "CustomerErased", "DescribedField", "Identifier", "IdentifierErased", "IdentifierKey", "Line", "VisitorErased"},
 }

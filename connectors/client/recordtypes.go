@@ -1,0 +1,55 @@
+package client
+
+import "anabranch.dev/operators/event"
+
+// recordTypes has the struct of every output type of the retail topology, sorted by name. TestClientDecodesEveryOutput in
+// docs/generate compares it with the plan, and prints the line for a missing type.
+var recordTypes = map[string]func() any{
+	"action.offered":        newData[event.ActionOffered],
+	"action.suppressed":     newData[event.ActionSuppressed],
+	"action.withdrawn":      newData[event.ActionWithdrawn],
+	"alert.extended":        newData[event.AlertRevised],
+	"alert.withdrawn":       newData[event.AlertRevised],
+	"allocation.decided":    newData[event.AllocationDecided],
+	"allocation.failed":     newData[event.AllocationDecided],
+	"allocation.released":   newData[event.AllocationReleased],
+	"assortment.suggested":  newData[event.AssortmentSuggested],
+	"availability.changed":  newData[event.AvailabilityChanged],
+	"contact.assigned":      newData[event.ContactAssigned],
+	"contact.ended":         newData[event.ContactEnded],
+	"contact.queued":        newData[event.ContactQueued],
+	"coupon.accepted":       newData[event.Redemption],
+	"coupon.bundled":        newData[event.CouponsBundled],
+	"coupon.declined":       newData[event.Redemption],
+	"coupon.flagged":        newData[event.CouponFlagged],
+	"coupon.granted":        newData[event.CouponGranted],
+	"coupon.refused":        newData[event.CouponRefused],
+	"coupon.retaken":        newData[event.CouponMoved],
+	"coupon.returned":       newData[event.CouponMoved],
+	"credit.booked":         newData[event.CreditBooked],
+	"customer.merged":       newData[event.CustomerMerged],
+	"customer.split":        newData[event.CustomerSplit],
+	"customer.value":        newData[event.CustomerValue],
+	"delivery.confirmed":    newData[event.DeliveryConfirmed],
+	"exchange_rate.missing": newData[event.ExchangeRateMissing],
+	"execution.alert":       newData[event.ExecutionAlert],
+	"feature.off":           newData[FeatureOff],
+	"identity.alert":        newData[event.IdentityAlert],
+	"master_data.alert":     newData[event.MasterDataAlert],
+	"message.dead_lettered": newData[DeadLetter],
+	"order.changed":         newData[event.OrderChanged],
+	"points.booked":         newData[event.PointsBooked],
+	"price.suggested":       newData[event.PriceSuggested],
+	"referrer.named":        newData[event.ReferrerNamed],
+	"reservation.decided":   newData[event.ReservationDecided],
+	"reservation.released":  newData[event.ReservationReleased],
+	"segment.entered":       newData[event.SegmentChanged],
+	"segment.left":          newData[event.SegmentChanged],
+	"stock.alert":           newData[event.StockAlert],
+	"stock.level":           newData[event.StockLevel],
+	"stock.moved":           newData[event.StockMoved],
+	"transfer.suggested":    newData[event.TransferSuggested],
+	"worklist.suggested":    newData[Worklist],
+}
+
+func newData[T any]() any { return new(T) }
