@@ -1,6 +1,7 @@
 package simload
 
 import (
+	"maps"
 	"math/rand/v2"
 	"slices"
 
@@ -14,7 +15,7 @@ import (
 )
 
 // downstream is a workload for the consumers of state topics. It runs the shop of [Orders] beside the customers of
-// [People], and adds holds, moves, erasures and changes of the outputs policy. At rest, the latest records of each
+// [People], and adds holds, moves, consents, erasures and changes of the outputs policy. At rest, the latest records of each
 // topic must equal the state (downstream_check.go).
 type downstream struct {
 	shop   *Orders
@@ -48,7 +49,7 @@ func (w *downstream) Delivered(rec *operators.Record, r *rand.Rand, now state.Ti
 	w.shop.Delivered(rec, r, now, emit)
 }
 
-// Produce implements sim.Workload. The topics are on in the end.
+// Produce implements sim.Workload. Its last policy switches the topics on.
 func (w *downstream) Produce(r *rand.Rand, now state.Time, emit func(sim.Input)) bool {
 	hasMore := w.shop.Produce(r, now, emit)
 	if r.IntN(2) == 0 || !w.people.opened {
@@ -57,9 +58,11 @@ func (w *downstream) Produce(r *rand.Rand, now state.Time, emit func(sim.Input))
 	switch n := r.IntN(120); {
 	case w.isOff && (n < 8 || !hasMore), n == 0 && hasMore:
 		w.switchTopics(now, emit)
-	case n < 12 && len(w.shop.orders) > 0:
+	case n < 12 && len(w.shop.byNumber) > 0:
 		w.intervene(r, now, emit)
-	case n < 15:
+	case n < 18:
+		w.changeConsent(r, now, emit)
+	case n < 21:
 		named := randomIdentifier(r, r.IntN(persons))
 		w.admin.n++
 		erasure := w.admin.newEvent("subject.erased", now, &event.SubjectErased{Identifiers: []event.Identifier{named}})
@@ -68,18 +71,24 @@ func (w *downstream) Produce(r *rand.Rand, now state.Time, emit func(sim.Input))
 	return hasMore
 }
 
-// switchTopics uses a Kafka topic, because a restore may lose a command.
 func (w *downstream) switchTopics(now state.Time, emit func(sim.Input)) {
 	w.isOff = !w.isOff
 	outputs := &event.OutputsPolicy{FulfilmentOrders: !w.isOff, CustomerStates: !w.isOff, KeepFinished: keepFinished}
-	published := &event.PolicyPublished{Name: policy.NameOutputs, Outputs: outputs}
-	w.admin.sendEvent(emit, retail.TopicReference, "policy.published", now, published, 0)
+	w.admin.n++
+	e := w.admin.newEvent("policy.published", now, &event.PolicyPublished{Name: policy.NameOutputs, Outputs: outputs})
+	emit(sim.Input{Key: policy.NameOutputs, Command: &e})
+}
+
+func (w *downstream) changeConsent(r *rand.Rand, now state.Time, emit func(sim.Input)) {
+	e := &event.ConsentChanged{Identifiers: []event.Identifier{randomIdentifier(r, r.IntN(persons))}, Purpose: "marketing",
+		Granted: r.IntN(2) == 0}
+	w.admin.sendEvent(emit, retail.TopicIdentities, "consent.changed", now, e, 0)
 }
 
 const keepFinished = state.Minute
 
 func (w *downstream) intervene(r *rand.Rand, now state.Time, emit func(sim.Input)) {
-	e := &event.OrderIntervened{Order: pick(r, w.shop.orders).versions[0].Order, Author: "desk", Reason: "test",
+	e := &event.OrderIntervened{Order: pick(r, slices.Sorted(maps.Keys(w.shop.byNumber))), Author: "desk", Reason: "test",
 		Action: pick(r, []string{event.InterventionHold, event.InterventionRelease, event.InterventionMove})}
 	w.admin.sendEvent(emit, retail.TopicSales, "order.intervened", now, e, 0)
 }

@@ -6,8 +6,10 @@ import (
 	"maps"
 	"slices"
 
+	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory"
@@ -15,6 +17,7 @@ import (
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
 	"anabranch.dev/topology/retail/ordering"
 )
 
@@ -22,13 +25,14 @@ import (
 func DownstreamPaths() []string {
 	return append([]string{"move done", "leader crashed", "restored to an earlier time", "record told after the cut",
 		"compared: " + retail.TopicStockLevels, "compared: " + retail.TopicFulfilmentOrders,
-		"delivered: fulfilment_order.deleted"}, sim.RepublishPaths...)
+		"compared: " + retail.TopicCustomerStates, "delivered: fulfilment_order.deleted", "delivered: customer.deleted",
+		"delivered: customer.merged", "delivered: customer.split", "delivered: customer.erased"}, sim.RepublishPaths...)
 }
 
 // topicContent is a text for each key of a state topic.
 type topicContent map[string]string
 
-// checkTopics compares both consumers of each state topic with the lookups of the API (V24).
+// checkTopics compares both consumers of each state topic with the state (V24).
 func (w *downstream) checkTopics(f *sim.Final) (errs []error) {
 	for _, rec := range f.Records {
 		f.Counts["delivered: "+rec.Type]++
@@ -40,7 +44,12 @@ func (w *downstream) checkTopics(f *sim.Final) (errs []error) {
 	}{
 		{retail.TopicStockLevels, readStockLevels, describeStockLevel},
 		{retail.TopicFulfilmentOrders, w.readOpenWork, describeFulfilmentOrder},
+		{retail.TopicCustomerStates, readCustomers, describeCustomer},
 	} {
+		if !core.StateTopicStatusOf(f.Groups[0].Core, f.Plan.StateTopic(topic.alias)).IsOn {
+			f.Counts["off in the end"]++ // commands may overtake each other, and a restore may lose one
+			continue
+		}
 		want, err := topic.read(f)
 		if err != nil {
 			return []error{err}
@@ -103,6 +112,39 @@ func describeStockLevel(_ *sim.Final, rec *operators.Record) string {
 	return fmt.Sprint(l.OnHand, l.Reserved, l.Withheld, l.InTransit, l.Confidence)
 }
 
+// readCustomers asks the customers' homes, which the stage that writes the topic does not read.
+func readCustomers(f *sim.Final) (topicContent, error) {
+	stage, content := f.Plan.Stage(customers.StageCustomer), topicContent{}
+	for shard := range state.Shard(f.Config.Shards) {
+		g, homes := f.Groups[f.GroupOf(shard)], map[string]bool{}
+		if err := g.View.Rows(shard, func(id state.CellID, _ *state.Table, _ string, _ state.Visitable) bool {
+			if id.Stage == stage.ID {
+				homes[id.Key] = true
+			}
+			return true
+		}); err != nil {
+			return nil, err
+		}
+		for home := range homes {
+			g.Core.ReadKey(stage, home, func(r operators.Reader) {
+				for _, s := range stage.Operator.(*customer.Operator).ListStates(r) {
+					content[s.Customer] = formatCustomer(s)
+				}
+			})
+		}
+	}
+	return content, nil
+}
+
+func describeCustomer(_ *sim.Final, rec *operators.Record) string {
+	return formatCustomer(rec.Payload.Value.(*event.CustomerState))
+}
+
+// formatCustomer leaves out the value, which is that of the record's time.
+func formatCustomer(s *event.CustomerState) string {
+	return fmt.Sprintf("tier %s, phase %s, segments %v, consents %v", s.Tier, s.Stage, s.Segments, s.Consents)
+}
+
 // work is what a location must do for an order, in a form that both a lookup and a record give.
 type work struct {
 	units       map[string]int64 // by line, SKU and pool
@@ -125,8 +167,7 @@ func (w *work) noteDeadline(due state.Time) { w.firstDue = min(cmp.Or(w.firstDue
 
 func (w *downstream) readOpenWork(f *sim.Final) (topicContent, error) {
 	content := topicContent{}
-	for _, o := range w.shop.orders {
-		number := o.versions[0].Order
+	for number := range w.shop.byNumber {
 		s, err := lookUp[orderrow.State](f, ordering.StageAllocation, "order", number, &order.Question{})
 		if err != nil {
 			return nil, err
