@@ -12,7 +12,8 @@ func (c *Core) applyControl(k *Control) {
 		return
 	}
 	r := newControlReply(k.ID, "")
-	if c.scheduler.paused && (k.Kind == ControlMove || k.Kind == ControlRedrive || k.Kind == ControlRewind) {
+	changesLetter := k.Kind == ControlRedrive || k.Kind == ControlDismiss
+	if c.scheduler.paused && (k.Kind == ControlMove || changesLetter || k.Kind == ControlRewind) {
 		c.txn.addReply(newControlReply(k.ID, CodePaused))
 		return
 	}
@@ -45,6 +46,8 @@ func (c *Core) applyControl(k *Control) {
 		r.Code = c.mover.releaseShard(k)
 	case ControlRedrive:
 		r = c.redriver.redriveLetter(k)
+	case ControlDismiss:
+		r.Code = c.deadLetters.dismissLetter(k.DeadLetter)
 	case ControlMembers:
 		r.Code = c.membership.replaceMembers(k.Members)
 	case ControlRaise:

@@ -158,7 +158,7 @@ func (c *Core) loadParts() {
 		paused: t.groupCell.Get(tabPaused, "") != nil}
 	c.ingester = &ingester{txn: t, placement: c.placement, inputs: c.inputs, watermarks: c.watermarks,
 		dispatcher: dispatcher, scheduler: c.scheduler, warmer: newWarmer(t, dispatcher)}
-	c.redriver = &redriver{t, c.placement, c.inputs, c.outcomes, c.outbox, c.deadLetters, dispatcher}
+	c.redriver = &redriver{t, c.inputs, c.outcomes, c.outbox, c.deadLetters, dispatcher}
 
 	caches := &shardCaches{c.inputs, c.outbox, c.timers, c.decisions, c.conflater, c.deadLetters}
 	c.importer = &importer{t, c.placement, c.lanes, c.watermarks, c.erasures, c.broadcasts, caches}

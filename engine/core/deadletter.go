@@ -14,7 +14,7 @@ import (
 	"anabranch.dev/topology"
 )
 
-// deadLetters is the part that keeps failed messages, to be listed and redriven.
+// deadLetters is the part that keeps failed messages, to be listed, and redriven or dismissed.
 //
 // Invariants: a shard keeps at most [maxDeadLetters], and its head counts them. Each is
 // also reported once on [DeadLetterTopic], without its payload. Ids sort by age in a shard.

@@ -146,6 +146,7 @@ const (
 	ControlOpen    = "open"    // start reading a partition at From
 	ControlGap     = "gap"     // accept that [From, To) of a partition is lost
 	ControlRedrive = "redrive" // try a dead letter again
+	ControlDismiss = "dismiss" // delete a dead letter without trying it again
 	ControlSkip    = "skip"    // step over the message that halts the group
 	ControlMove    = "move"    // begin to move a shard to another group
 	ControlThaw    = "thaw"    // serve a shard again after its move was cancelled

@@ -6,7 +6,7 @@ import "anabranch.dev/state"
 // the API. Counters change in memory and are stored when the entry ends.
 //
 // Invariant: each event counts once, as applied, duplicate, ignored or dead letter, in the group
-// where that was decided. A redrive moves its count.
+// where that was decided. A redrive moves its count, and a dismissal does not.
 type outcomes struct {
 	*txn
 	counters    map[string]*counter // by origin

@@ -11,7 +11,6 @@ import (
 // new dead letter. An outside event still counts with exactly one outcome.
 type redriver struct {
 	*txn
-	placement   *placement
 	inputs      *inputs
 	outcomes    *outcomes
 	outbox      *outbox
@@ -19,7 +18,7 @@ type redriver struct {
 	dispatcher  *dispatcher
 }
 
-// CodeDeadLetterUnknown refuses to redrive a dead letter that does not exist.
+// CodeDeadLetterUnknown refuses to redrive or dismiss a dead letter that does not exist.
 const CodeDeadLetterUnknown = "dead_letter_unknown"
 
 // redriveLetter deletes a dead letter, applies its message and returns the outcome.
@@ -54,16 +53,8 @@ func (r *redriver) redriveLetter(k *Control) Reply {
 }
 
 func (r *redriver) findRedrivable(k *Control) (shard state.Shard, l *operators.DeadLetter, code string) {
-	shard, ok := DeadLetterShard(k.DeadLetter)
-	if !ok || int(shard) >= r.cfg.totalShards() {
-		return 0, nil, CodeDeadLetterUnknown
-	}
-	if code := r.placement.checkServed(shard); code != "" {
-		return 0, nil, code
-	}
-	switch l = r.deadLetters.findLetter(shard, k.DeadLetter); {
-	case l == nil:
-		code = CodeDeadLetterUnknown
+	switch shard, l, code = r.deadLetters.findServedLetter(k.DeadLetter); {
+	case code != "":
 	case l.External && (k.Event == nil || k.Event.Offset != l.Cause.Offset || k.Event.Index != l.Cause.Index):
 		code = "event_missing"
 	case !l.External && l.Port == 0:

@@ -122,8 +122,8 @@ func (c *cluster) translateItem(g *group, it *core.Item) (own core.Item, err err
 		own.Lane, err = c.translateLane(g, it.Lane)
 	case it.LaneAck != nil:
 		own.LaneAck = c.translateLaneAck(g, it.LaneAck)
-	case it.Control != nil && it.Control.Kind == core.ControlRedrive:
-		own.Control = c.letters.translateRedrive(*it.Control)
+	case it.Control != nil && (it.Control.Kind == core.ControlRedrive || it.Control.Kind == core.ControlDismiss):
+		own.Control = c.letters.translateControl(*it.Control)
 	case it.Control != nil:
 		own.Control = c.translateMoveControl(g, *it.Control)
 	case it.Import != nil:

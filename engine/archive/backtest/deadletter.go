@@ -5,8 +5,8 @@ import (
 	"anabranch.dev/operators"
 )
 
-// letterIDs finds a trial's dead letter for a recorded redrive. A shard numbers its dead letters, so one more or less
-// changes the ids of all later ones.
+// letterIDs finds a trial's dead letter for a recorded redrive or dismissal. A shard numbers its dead letters, so one
+// more or less changes the ids of all later ones.
 type letterIDs struct {
 	// Both have the trial's id by history's, where they differ. It is "" for a letter that the trial does not have.
 	newer, older map[string]string
@@ -53,7 +53,7 @@ func (ids *letterIDs) pairLetters(recorded, own []*operators.Record) {
 	}
 }
 
-func (ids *letterIDs) translateRedrive(k core.Control) *core.Control {
+func (ids *letterIDs) translateControl(k core.Control) *core.Control {
 	id, differs := ids.newer[k.DeadLetter]
 	if !differs {
 		id, differs = ids.older[k.DeadLetter]
@@ -61,7 +61,7 @@ func (ids *letterIDs) translateRedrive(k core.Control) *core.Control {
 	if !differs {
 		return &k
 	}
-	if id == "" {
+	if id == "" && k.Kind == core.ControlRedrive { // a dismissal has nothing left to do
 		ids.unpaired++
 	}
 	k.DeadLetter = id

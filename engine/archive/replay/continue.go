@@ -50,7 +50,8 @@ type Report struct {
 
 	DeadLetters int // new since the cut
 	Skipped     int // messages that halted a group
-	// FailedRedrives counts the redrives that found no dead letter. One that came after the cut has a new id, and waits again.
+	// FailedRedrives counts the redrives and dismissals that found no dead letter. A dead letter that came after the
+	// cut has a new id, and waits again.
 	FailedRedrives int
 	// UnreadPartitions counts the partitions whose records the archive lacks in part. Later commands have overtaken them.
 	UnreadPartitions int

@@ -252,7 +252,7 @@ func (r *redoer) routeControl(k *core.Control) groups {
 		if k.Partition != nil {
 			return groups{r.findReader(*k.Partition)}
 		}
-	case core.ControlRedrive:
+	case core.ControlRedrive, core.ControlDismiss:
 		if shard, ok := core.DeadLetterShard(k.DeadLetter); ok && uint64(shard) < r.groups.countShards() {
 			return groups{r.groups.findOwner(shard)}
 		}

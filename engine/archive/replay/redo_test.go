@@ -103,6 +103,20 @@ func TestControlsAfterTheCut(t *testing.T) {
 }
 
 // A switch to a mirror brings the last MySQL transaction in pages, opens the mirror, and closes the original.
+func TestDismissalAfterTheCut(t *testing.T) {
+	s := newShop(t, core.ClockWall, core.Level)
+	out := s.apply(0, core.Item{Command: &core.Command{Event: s.newEvent("api", "unknown", newCount(1))}})
+	to := s.now
+	s.pass(state.Second)
+	s.apply(0, core.Item{Control: &core.Control{ID: "x", Kind: core.ControlDismiss, DeadLetter: out.Records[0].ID}})
+	for isStateOnly, want := range map[bool]int64{false: 0, true: 1} {
+		restored, _ := s.restore(to, replay.Continuation{StateOnly: isStateOnly})
+		if got := restored.cores[0].DeadLetterCount(); got != want {
+			t.Errorf("state only %t: %d dead letters; want %d", isStateOnly, got, want)
+		}
+	}
+}
+
 func TestKafkaSwitchAfterTheCut(t *testing.T) {
 	for _, hasGap := range []bool{false, true} {
 		s := newShop(t, core.ClockWall, core.Level)

@@ -49,7 +49,9 @@ type survey struct {
 const maxShownSources = 20
 
 // requestedControls are those that somebody has asked for, and that the restored cluster would not repeat by itself.
-var requestedControls = []string{core.ControlTopics, core.ControlGap, core.ControlRedrive, core.ControlRaise, core.ControlRewind}
+var requestedControls = []string{
+	core.ControlTopics, core.ControlGap, core.ControlRedrive, core.ControlDismiss, core.ControlRaise, core.ControlRewind,
+}
 
 // isRequested also counts the opening of a mirror, or of a re-created topic. The records that were read before it may
 // now be only in the archive.

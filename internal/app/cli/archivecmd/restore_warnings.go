@@ -97,7 +97,7 @@ func (r *restoreRun) warnOfRedo(result *restore.Result) {
 	}
 	if redo.FailedRedrives > 0 {
 		r.warnf("%s could not be repeated, because dead letters after the restore point have new ids; "+
-			"redrive those dead letters again", ui.Plural(redo.FailedRedrives, "redrive"))
+			"redrive or dismiss those dead letters again", ui.Plural(redo.FailedRedrives, "redrive or dismiss request"))
 	}
 	if redo.UnreadPartitions > 0 {
 		r.warnf("the archive is missing records of %s; the restored cluster reads these records from Kafka, "+
