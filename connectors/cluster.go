@@ -26,7 +26,7 @@ type Cluster interface {
 	FindDecision(ctx context.Context, id string) (stage, key string, err error)
 	// DeadLetters lists dead letters, oldest first.
 	DeadLetters(ctx context.Context, f DeadLetterFilter) ([]operators.DeadLetter, error)
-	// DeadLetter reads one dead letter.
+	// DeadLetter reads one dead letter. Its payload has a value if the stored message can be decoded.
 	DeadLetter(ctx context.Context, id string) (operators.DeadLetter, error)
 	// Redrive tries a dead letter again.
 	Redrive(ctx context.Context, id string) (Reply, error)
@@ -163,6 +163,12 @@ type Repairer interface {
 	RepairProgress(ctx context.Context) (repaired []int, err error)
 	// AcceptClock sets log time to the leaders' wall clocks, forward or back.
 	AcceptClock(ctx context.Context) ([]ClockChange, error)
+}
+
+// Dismisser is implemented by a [Cluster] that can delete a dead letter without retrying it.
+type Dismisser interface {
+	// DismissLetter returns a reply whose outcome is "applied" if it has deleted the dead letter, and else "refused".
+	DismissLetter(ctx context.Context, id string) (Reply, error)
 }
 
 // Pauser is implemented by a [Cluster] that can stop deciding, so that a snapshot holds its last decision.

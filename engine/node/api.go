@@ -19,6 +19,7 @@ var (
 	_ connectors.ActivityReader = (*Node)(nil)
 	_ connectors.ResourceReader = (*Node)(nil)
 	_ connectors.LevelReader    = (*Node)(nil)
+	_ connectors.Dismisser      = (*Node)(nil)
 )
 
 // PeerAddr returns the address that the peer port listens on.
@@ -153,6 +154,11 @@ func (n *Node) DeadLetter(ctx context.Context, id string) (operators.DeadLetter,
 // Redrive implements [connectors.Cluster].
 func (n *Node) Redrive(ctx context.Context, id string) (connectors.Reply, error) {
 	return n.deadLetters.RedriveLetter(ctx, id)
+}
+
+// DismissLetter implements [connectors.Dismisser].
+func (n *Node) DismissLetter(ctx context.Context, id string) (connectors.Reply, error) {
+	return n.deadLetters.DismissLetter(ctx, id)
 }
 
 // DeadLetters implements [connectors.Cluster].

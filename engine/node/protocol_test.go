@@ -26,7 +26,7 @@ func TestCallsAreDispatched(t *testing.T) {
 	for method := range strings.FieldsSeq(`admit remove digests status shards ask submit find_decision dead_letters dead_letter
 		redrive skip transfer move moving import lanes advance members opened raise erasures repair_progress accept_clock
 		hold_lanes begin_copy release_lanes copied read_copy drop_copy goodbye replica_set read_index pace topics set_topics
-		use_topics pause resume ask_stale page open_rows read_rows close_rows keep_records records summary links`) {
+		use_topics pause resume ask_stale page open_rows read_rows close_rows keep_records records summary links dismiss`) {
 		expect("n2", method, method+": decode")
 	}
 }

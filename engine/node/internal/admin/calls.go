@@ -7,6 +7,7 @@ const (
 	callDeadLetters  = "dead_letters"
 	callDeadLetter   = "dead_letter"
 	callRedrive      = "redrive"
+	callDismiss      = "dismiss"
 	callHoldLanes    = "hold_lanes"
 	callBeginCopy    = "begin_copy"
 	callReleaseLanes = "release_lanes"
@@ -27,6 +28,7 @@ func Handlers(dl *DeadLetters, sn *Snapshots, rp *Repairer, er *Erasures) rpc.Ha
 		callDeadLetters:  rpc.NewHandler(dl.serveList),
 		callDeadLetter:   rpc.NewHandler(dl.serveFind),
 		callRedrive:      rpc.NewHandler(dl.serveRedrive),
+		callDismiss:      rpc.NewHandler(dl.serveDismiss),
 		callHoldLanes:    rpc.NewHandler(sn.serveHoldLanes),
 		callBeginCopy:    rpc.NewHandler(sn.serveBeginCopy),
 		callReleaseLanes: rpc.NewHandler(sn.serveReleaseLanes),

@@ -18,7 +18,7 @@ import (
 	"anabranch.dev/state"
 )
 
-// DeadLetters finds, lists (deadletterlist.go) and redrives dead letters. It has no state. It
+// DeadLetters finds, lists (deadletterlist.go), redrives and dismisses dead letters. It has no state. It
 // reads a shard only on the leader of the group that serves it, and waits while the shard moves.
 type DeadLetters struct {
 	cfg         *config.Config
@@ -38,7 +38,7 @@ func NewDeadLetters(
 		sideFetcher: sideFetcher}
 }
 
-// FindLetter returns a dead letter, or [connectors.ErrNotFound].
+// FindLetter returns a dead letter with its payload decoded, or [connectors.ErrNotFound].
 func (dl *DeadLetters) FindLetter(ctx context.Context, id string) (operators.DeadLetter, error) {
 	shard, err := dl.shardOfLetter(id)
 	if err != nil {
@@ -49,7 +49,9 @@ func (dl *DeadLetters) FindLetter(ctx context.Context, id string) (operators.Dea
 	if err != nil {
 		return operators.DeadLetter{}, err
 	}
-	return a.Letters[0], nil
+	d := a.Letters[0]
+	dl.decodePayload(&d)
+	return d, nil
 }
 
 func (dl *DeadLetters) serveFind(ctx context.Context, q *rpc.IDRequest) (*lettersAnswer, error) {

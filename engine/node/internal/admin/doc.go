@@ -1,6 +1,6 @@
 // Package admin carries out an administrator's commands on the data of a running cluster.
 //
-//   - [DeadLetters] finds, lists and redrives dead letters.
+//   - [DeadLetters] finds, lists, redrives and dismisses dead letters.
 //   - [Snapshots] takes and serves consistent cuts of all groups.
 //   - The [Repairer] skips a message that halts a group, rebuilds delivery progress, accepts a clock and pauses.
 //   - [Erasures] reports how far each replica has got in removing erased data.
