@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
-	"regexp"
 	"slices"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -20,7 +19,7 @@ import (
 	"anabranch.dev/state"
 )
 
-// deadLetterAPI lists, shows and redrives dead letters.
+// deadLetterAPI lists, shows, redrives and dismisses dead letters.
 type deadLetterAPI struct{ backend.Parts }
 
 func (a *deadLetterAPI) addRoutes(r *route.Router) {
@@ -32,7 +31,9 @@ func (a *deadLetterAPI) addRoutes(r *route.Router) {
 	route.Add(r, route.Route{Pattern: "GET /v1/dead-letters", Rule: access.OperatorsOnly,
 		ID: "list-dead-letters", Summary: "List dead letters, oldest first", Response: page}, a.listDeadLetters)
 	route.Add(r, route.Route{Pattern: "GET /v1/dead-letters/{id}", Rule: access.OperatorsOnly,
-		ID: "get-dead-letter", Summary: "One dead letter", Response: letter}, a.getDeadLetter)
+		ID: "get-dead-letter", Summary: "One dead letter", Response: letter,
+		Description: "A token with all permissions also gets the stored message as payload, with personal values hidden. " +
+			"A dead letter of a Kafka record (external is true) has no payload."}, a.getDeadLetter)
 	route.Add(r, route.Route{Pattern: "GET /v1/dead-letter-counts", Rule: access.OperatorsOnly,
 		ID: "count-dead-letters", Summary: "Count the stored dead letters by code"}, a.countDeadLetters)
 	route.Add(r, route.Route{Pattern: "POST /v1/dead-letters/{id}/redrive", Rule: access.OperatorsOnly,
@@ -41,6 +42,12 @@ func (a *deadLetterAPI) addRoutes(r *route.Router) {
 		ID: "redrive-dead-letters", Summary: "Retry the dead letters with one code, a page at a time",
 		Description: "Repeat the request with after set to the value of next, until the response has no next. " +
 			"Each dead letter that existed at the first request is tried once, oldest first."}, a.redrivePage)
+	route.Add(r, route.Route{Pattern: "POST /v1/dead-letters/{id}/dismiss", Rule: access.OperatorsOnly,
+		ID: "dismiss-dead-letter", Summary: "Delete a dead letter without retrying it"}, a.dismissLetter)
+	route.Add(r, route.Route{Pattern: "POST /v1/dead-letters/dismiss", Rule: access.OperatorsOnly,
+		ID: "dismiss-dead-letters", Summary: "Delete the dead letters with one code, a page at a time",
+		Description: "Repeat the request with after set to the value of next, until the response has no next. " +
+			"Only dead letters that existed at the first request are dismissed, oldest first."}, a.dismissPage)
 }
 
 func (a *deadLetterAPI) redriveDeadLetter(ctx context.Context, in *deadLetterInput) (*route.Response[outcomeBody], error) {
@@ -80,6 +87,7 @@ func (a *deadLetterAPI) listDeadLetters(ctx context.Context, in *deadLettersInpu
 		body.Next = connectors.DeadLetterCursor(&list[len(list)-1])
 	}
 	for i := range list {
+		list[i].Payload = state.Nested{} // a page of whole messages could be very large
 		if body.DeadLetters[i], err = encodeDeadLetter(access.CallerOf(ctx), list[i]); err != nil {
 			return nil, problem.Of("dead letter "+list[i].ID, err)
 		}
@@ -143,15 +151,17 @@ func (a *deadLetterAPI) getDeadLetter(ctx context.Context, in *deadLetterInput) 
 	return route.RawJSON(index, b), nil
 }
 
-// encodeDeadLetter hides customer ids and the payload, which may hold a whole profile, from a caller
-// that may not read customers.
+// encodeDeadLetter hides customer ids from a caller that may not read customers. The payload may be any
+// message about stock, orders or customers, so it needs all permissions.
 func encodeDeadLetter(c *access.Caller, letter operators.DeadLetter) ([]byte, error) {
-	if c.HasRole(access.RoleCustomers) {
-		return wire.MarshalJSON(publicDeadLetter{&letter})
+	if c.CheckRule("a dead letter's payload", access.AllRightsOnly) != nil {
+		letter.Payload = state.Nested{}
 	}
-	letter.Payload = state.Nested{}
 	b, err := wire.MarshalJSON(publicDeadLetter{&letter})
-	return access.HideCustomers(b), err
+	if !c.HasRole(access.RoleCustomers) {
+		b = access.HideCustomers(b)
+	}
+	return b, err
 }
 
 // publicDeadLetter is a dead letter without its internal fields.
@@ -173,34 +183,6 @@ func (l publicDeadLetter) Visit(v state.Visitor) {
 	v.Bool("external", &d.External)
 	state.VisitStructs(v, "fields", &d.Fields)
 	if d.Payload.Value != nil {
-		v.Nested("payload", redactedValue{d.Payload.Value}, &d.Payload.Raw)
+		v.Nested("payload", wire.Redact(d.Payload.Value), new([]byte))
 	}
-}
-
-// redactedValue is a value with each pseudonym cut to six digits.
-type redactedValue struct{ state.Visitable }
-
-// Visit lists the same fields.
-func (s redactedValue) Visit(v state.Visitor) { s.Visitable.Visit(redactingVisitor{v}) }
-
-type redactingVisitor struct{ state.Visitor }
-
-// pseudonymPattern matches the value of an identifier.
-var pseudonymPattern = regexp.MustCompile(`^[0-9a-f]{32}$`)
-
-// String implements state.Visitor.
-func (s redactingVisitor) String(name string, p *string) {
-	shown := wire.ShownKey(*p)
-	if name == "value" && pseudonymPattern.MatchString(shown) {
-		shown = shown[:6]
-	}
-	s.Visitor.String(name, &shown)
-}
-
-// Nested implements state.Visitor.
-func (s redactingVisitor) Nested(name string, value state.Visitable, raw *[]byte) {
-	if value != nil {
-		value = redactedValue{value}
-	}
-	s.Visitor.Nested(name, value, raw)
 }

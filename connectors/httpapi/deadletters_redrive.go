@@ -38,7 +38,7 @@ type redriveCount struct {
 	Count   int    `json:"count"`
 }
 
-// outcomeUnknown is that of a redrive which may or may not have happened.
+// outcomeUnknown is that of a redrive or dismissal which may or may not have happened.
 const outcomeUnknown = "unknown"
 
 func (b *redrivePageBody) countOutcome(outcome, code string) {
@@ -50,11 +50,12 @@ func (b *redrivePageBody) countOutcome(outcome, code string) {
 	b.Outcomes[i].Count++
 }
 
-// redriveRun says which dead letters a run takes, and how far it is. It travels in the cursor, so any node can go on.
+// letterRun says which dead letters a bulk redrive or dismissal takes, and how far it is. It travels in the cursor,
+// so any node can go on.
 //
 // A letter that fails again becomes a new one of the same code, which the run must not take. Its time does not tell
 // that: groups have clocks of their own, and the replay clock stands still. But within a shard, ids only grow.
-type redriveRun struct {
+type letterRun struct {
 	NewestIDs map[state.Shard]string `json:"newest"`
 	LastTime  state.Time             `json:"until"` // of the newest letter; the list need not be read beyond it
 	Total     int                    `json:"total"`
@@ -62,24 +63,24 @@ type redriveRun struct {
 	After     string                 `json:"after"` // a [connectors.DeadLetterCursor]
 }
 
-func (r *redriveRun) addLetter(d *operators.DeadLetter) {
+func (r *letterRun) addLetter(d *operators.DeadLetter) {
 	shard, _ := core.DeadLetterShard(d.ID)
 	r.NewestIDs[shard] = max(r.NewestIDs[shard], d.ID)
 	r.LastTime = d.LogTime
 	r.Total++
 }
 
-func (r *redriveRun) hasLetter(d *operators.DeadLetter) bool {
+func (r *letterRun) hasLetter(d *operators.DeadLetter) bool {
 	shard, _ := core.DeadLetterShard(d.ID)
 	return d.ID <= r.NewestIDs[shard]
 }
 
-func decodeRun(cursor string) (*redriveRun, error) {
-	run := new(redriveRun)
+func decodeRun(cursor string) (*letterRun, error) {
+	run := new(letterRun)
 	text, err := base64.RawURLEncoding.DecodeString(cursor)
 	if err != nil || json.Unmarshal(text, run) != nil || run.Total == 0 {
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter,
-			"invalid cursor: set after to the value of next from an earlier redrive response")
+			"invalid cursor: set after to the value of next from the previous response")
 	}
 	return run, nil
 }
@@ -94,11 +95,11 @@ func findPause(ctx context.Context) time.Time {
 }
 
 // openRun goes on with the run of a cursor, or else begins one with the letters that there are now.
-func (a *deadLetterAPI) openRun(ctx context.Context, code, cursor string) (*redriveRun, error) {
+func (a *deadLetterAPI) openRun(ctx context.Context, code, cursor string) (*letterRun, error) {
 	if cursor != "" {
 		return decodeRun(cursor)
 	}
-	run := &redriveRun{NewestIDs: map[state.Shard]string{}}
+	run := &letterRun{NewestIDs: map[state.Shard]string{}}
 	filter := connectors.DeadLetterFilter{Code: code, Limit: maxCountedLetters}
 	for pause := findPause(ctx); ; {
 		list, err := a.Cluster.DeadLetters(ctx, filter)
@@ -116,8 +117,17 @@ func (a *deadLetterAPI) openRun(ctx context.Context, code, cursor string) (*redr
 	}
 }
 
-// redrivePage fails only before its first redrive, so that the answers account for all that was done.
 func (a *deadLetterAPI) redrivePage(ctx context.Context, in *redriveInput) (*route.Response[redrivePageBody], error) {
+	return a.runPage(ctx, in, a.Cluster.Redrive)
+}
+
+// letterAction redrives or dismisses one dead letter.
+type letterAction func(ctx context.Context, id string) (connectors.Reply, error)
+
+// runPage fails only before its first action, so that the answers account for all that was done.
+func (a *deadLetterAPI) runPage(
+	ctx context.Context, in *redriveInput, act letterAction,
+) (*route.Response[redrivePageBody], error) {
 	run, err := a.openRun(ctx, in.Body.Code, in.Body.After)
 	if err != nil {
 		return nil, problem.Of("dead letters", err)
@@ -142,7 +152,7 @@ func (a *deadLetterAPI) redrivePage(ctx context.Context, in *redriveInput) (*rou
 			break
 		}
 		if run.hasLetter(letter) {
-			out.Body.countOutcome(a.tryLetter(ctx, letter.ID))
+			out.Body.countOutcome(act.tryLetter(ctx, letter.ID))
 		}
 		run.After = connectors.DeadLetterCursor(letter)
 	}
@@ -154,12 +164,12 @@ func (a *deadLetterAPI) redrivePage(ctx context.Context, in *redriveInput) (*rou
 }
 
 // tryLetter turns an error into an outcome. Otherwise one letter whose record can't be read would block all later ones.
-func (a *deadLetterAPI) tryLetter(ctx context.Context, id string) (outcome, code string) {
-	reply, err := a.Cluster.Redrive(ctx, id)
+func (act letterAction) tryLetter(ctx context.Context, id string) (outcome, code string) {
+	reply, err := act(ctx, id)
 	if err == nil {
 		return reply.Outcome, reply.Code
 	}
-	switch code := problem.OfCommand("redrive "+id, err).Code; code {
+	switch code := problem.OfCommand(id, err).Code; code {
 	case problem.CodeUnavailable, problem.CodeOverloaded, problem.CodeNotFound:
 		return core.OutcomeRefused, code
 	}

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -20,7 +22,10 @@ func TestDeadLetters(t *testing.T) {
 	h := newHandler(t, f, nil)
 	tests := []struct{ path, want, without string }{
 		{"/v1/dead-letters", `"id":"x-2"`, ""},
-		{"/v1/dead-letters?code=late", `"sku":"glasses-7"`, "x-1"},
+		{"/v1/dead-letters?code=late", `"id":"x-2"`, "x-1"},
+		{"/v1/dead-letters?code=late", `"id":"x-3"`, "payload"},
+		{"/v1/dead-letters/x-2", `"sku":"glasses-7"`, ""},
+		{"/v1/dead-letters/x-1", `"external":true`, "payload"},
 		{"/v1/dead-letters/x-3", `"key":"phone:ababab"`, "abababab"},
 		{"/v1/dead-letters/x-3", `{"type":"phone","value":"cdcdcd"`, "cdcdcdcd"},
 		{"/v1/dead-letters?limit=1", `"hash":"ab"`, "x-2"},
@@ -42,5 +47,21 @@ func TestDeadLetters(t *testing.T) {
 	w = call(t, h, "POST", "/v1/dead-letters/x-1/redrive", "")
 	if w.Code != 200 || !strings.Contains(w.Body.String(), `"outcome":"applied"`) || w.Header().Get("Anabranch-Index") != "12" {
 		t.Errorf("redrive = %d: %s", w.Code, w.Body)
+	}
+}
+
+func TestPayloadNeedsAllPermissions(t *testing.T) {
+	f := running()
+	f.Letters = []operators.DeadLetter{{ID: "x", Payload: state.Nested{Value: &event.StockCounted{SKU: "glasses-7"}}}}
+	h := newHandler(t, f, func(c *httpapi.Config) {
+		addTokens(c)
+		roles := []access.Role{access.RoleOperate, access.RoleCustomers}
+		c.NamedTokens = append(c.NamedTokens, access.Token{Secret: "secret-privacy", Name: "privacy", Roles: roles})
+	})
+	for token, isShown := range map[string]bool{"all": true, "operate": false, "privacy": false} {
+		w := callAs(t, h, token, "GET /v1/dead-letters/x", "")
+		if w.Code != 200 || strings.Contains(w.Body.String(), "glasses-7") != isShown {
+			t.Errorf("%s gets %d: %s; want the payload: %t", token, w.Code, w.Body, isShown)
+		}
 	}
 }

@@ -101,7 +101,7 @@ func TestFaultyLookups(t *testing.T) {
 	}{
 		{"depot", "/v1/hubs/{hub}", nil, "already declares a lookup with this name"},
 		{"hub", "/v1/depots/{hub}", nil, "collides with /v1/depots/{depot} of lookup depot"},
-		{"hub", "/v1/dead-letters/{hub}", nil, "collides with the built-in endpoint /v1/dead-letters/redrive"},
+		{"hub", "/v1/dead-letters/{hub}", nil, "collides with the built-in endpoint /v1/dead-letters/"},
 		{"hub", "/v1/epcis/hubs/{hub}", nil, "reserved for the built-in"},
 		{"hub", "/v1/cluster/hubs/{hub}", nil, "reserved for the built-in"}, // which no rate limit covers
 		{"dead-letter", "/v1/hubs/{hub}", nil, "the built-in endpoint /v1/dead-letters/{id} has the same name"},
