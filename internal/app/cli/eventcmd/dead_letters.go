@@ -1,6 +1,7 @@
 package eventcmd
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/url"
@@ -13,12 +14,12 @@ import (
 	"anabranch.dev/internal/app/cli/ui"
 )
 
-// NewDeadLetters groups the commands that read and redrive dead letters through the HTTP
-// API.
+// NewDeadLetters groups the commands that read, redrive and dismiss dead letters through the HTTP API.
 func NewDeadLetters() *cobra.Command {
-	return ui.NewGroup("dead-letters", "Inspect and retry messages that could not be applied",
+	return ui.NewGroup("dead-letters", "Inspect, retry and dismiss messages that could not be applied",
 		"  anabranch dead-letters list --code clock_behind",
-		newDeadLettersList(), newDeadLettersShow(), newDeadLettersRedrive(), newDeadLettersRedriveAll())
+		newDeadLettersList(), newDeadLettersShow(), newDeadLettersRedrive(), newDeadLettersRedriveAll(),
+		newDeadLettersDismiss(), newDeadLettersDismissAll())
 }
 
 // deadLetter holds the fields that the tables show.
@@ -31,7 +32,8 @@ type deadLetter struct {
 		Partition, Offset int64
 		Source, ID, Time  string
 	}
-	Fields []struct{ Name, Value string }
+	Fields  []struct{ Name, Value string }
+	Payload json.RawMessage
 }
 
 func (d *deadLetter) formatOrigin() string {
@@ -84,8 +86,10 @@ func newDeadLettersList() *cobra.Command {
 
 func newDeadLettersShow() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:     "show ID",
-		Short:   "Show one dead letter",
+		Use:   "show ID",
+		Short: "Show one dead letter",
+		Long: `With a token that has all permissions, also shows the stored message as JSON, with personal
+values hidden. A dead letter of a Kafka record stores no message: read the record at its origin.`,
 		Example: "  anabranch dead-letters show ID -o yaml",
 		Args:    cobra.ExactArgs(1),
 	}
@@ -108,6 +112,9 @@ func newDeadLettersShow() *cobra.Command {
 			t.AddRow("hash", d.Hash)
 			t.AddRow("fields", strings.Join(fields, " "))
 			w.PrintTable(t)
+			if d.Payload != nil {
+				w.Printf("\npayload: %s\n", string(d.Payload))
+			}
 		})
 	})
 }

@@ -13,8 +13,18 @@ import (
 	"anabranch.dev/internal/app/cli/ui"
 )
 
+// letterAction is what a command does to dead letters.
+type letterAction struct {
+	path             string // the endpoint's last segment
+	done             string // completes "could not be"
+	onEarlierRelease string // advice if the node lacks the bulk endpoint
+}
+
+var redrive = letterAction{path: "redrive", done: "applied",
+	onEarlierRelease: "pass the ids to 'anabranch dead-letters redrive' instead"}
+
 func newDeadLettersRedriveAll() *cobra.Command {
-	cmd := &cobra.Command{
+	return redrive.newBulkCommand(&cobra.Command{
 		Use:   "redrive-all CODE",
 		Short: "Retry all dead letters with a given code",
 		Long: `Retries each existing dead letter with this code once, oldest first, and counts the
@@ -22,11 +32,15 @@ outcomes. A dead letter that fails again gets a new id and is left for the next 
 The exit code is 1 if any retry fails. Ctrl-C stops the command.`,
 		Example: "  anabranch dead-letters redrive-all pickup_invalid",
 		Args:    cobra.ExactArgs(1),
-	}
+	})
+}
+
+// newBulkCommand makes cmd apply the action to all dead letters whose code is its argument.
+func (action letterAction) newBulkCommand(cmd *cobra.Command) *cobra.Command {
 	return api.NewCommand(cmd, func(c *api.Client, out *ui.Output, args []string) error {
-		account := redriveAccount{Outcomes: []outcomeCount{}}
+		account := bulkAccount{action: action, Outcomes: []outcomeCount{}}
 		progress := ui.NewProgress(cmd.ErrOrStderr(), "dead letters", 0)
-		requestErr := account.redrivePages(cmd.Context(), c, args[0], progress)
+		requestErr := account.requestPages(cmd.Context(), c, args[0], progress)
 		if requestErr != nil && len(account.Outcomes) == 0 {
 			return requestErr
 		}
@@ -45,11 +59,13 @@ The exit code is 1 if any retry fails. Ctrl-C stops the command.`,
 	})
 }
 
-// redriveAccount is what has come of a page, or of all pages so far.
-type redriveAccount struct {
+// bulkAccount is what has come of a page, or of all pages so far.
+type bulkAccount struct {
 	Outcomes []outcomeCount `json:"outcomes"`
 	Total    int64          `json:"total"`
 	Complete bool           `json:"complete"`
+
+	action letterAction
 }
 
 type outcomeCount struct {
@@ -58,21 +74,21 @@ type outcomeCount struct {
 	Count   int64  `json:"count"`
 }
 
-func (a *redriveAccount) redrivePages(ctx context.Context, c *api.Client, code string, progress *ui.Progress) error {
+func (a *bulkAccount) requestPages(ctx context.Context, c *api.Client, code string, progress *ui.Progress) error {
 	type response struct {
-		redriveAccount
+		bulkAccount
 		Next string
 	}
 	for body := map[string]string{"code": code}; ; {
-		page, _, err := api.Call[response](ctx, c, api.Post(body, "dead-letters", "redrive"))
+		page, _, err := api.Call[response](ctx, c, api.Post(body, "dead-letters", a.action.path))
 		if api.HasStatus(err, http.StatusMethodNotAllowed) {
-			return fmt.Errorf("the node runs an earlier release without this command; "+
-				"pass the ids to 'anabranch dead-letters redrive' instead: %w", err)
+			return fmt.Errorf("the node runs an earlier release without this command; %s: %w",
+				a.action.onEarlierRelease, err)
 		}
 		if err != nil {
 			return err
 		}
-		a.addPage(&page.redriveAccount)
+		a.addPage(&page.bulkAccount)
 		tried, _ := a.countLetters()
 		progress.SetTotal(a.Total)
 		progress.SetDone(tried)
@@ -83,7 +99,7 @@ func (a *redriveAccount) redrivePages(ctx context.Context, c *api.Client, code s
 	}
 }
 
-func (a *redriveAccount) addPage(page *redriveAccount) {
+func (a *bulkAccount) addPage(page *bulkAccount) {
 	a.Total, a.Complete = page.Total, page.Complete
 	for _, o := range page.Outcomes {
 		i := slices.IndexFunc(a.Outcomes, func(known outcomeCount) bool { return known.Outcome == o.Outcome && known.Code == o.Code })
@@ -95,7 +111,7 @@ func (a *redriveAccount) addPage(page *redriveAccount) {
 	}
 }
 
-func (a *redriveAccount) countLetters() (tried, failed int64) {
+func (a *bulkAccount) countLetters() (tried, failed int64) {
 	for _, o := range a.Outcomes {
 		tried += o.Count
 		if !isSettled(o.Outcome) {
@@ -105,10 +121,11 @@ func (a *redriveAccount) countLetters() (tried, failed int64) {
 	return tried, failed
 }
 
-func (a *redriveAccount) findFailure() error {
+func (a *bulkAccount) findFailure() error {
 	var faults []error
 	if tried, failed := a.countLetters(); failed > 0 {
-		faults = append(faults, fmt.Errorf("%d of %s could not be applied", failed, ui.Plural(tried, "dead letter")))
+		faults = append(faults, fmt.Errorf("%d of %s could not be %s",
+			failed, ui.Plural(tried, "dead letter"), a.action.done))
 	}
 	if !a.Complete {
 		faults = append(faults, errors.New("there were too many dead letters for one run; run the command again"))
@@ -116,7 +133,7 @@ func (a *redriveAccount) findFailure() error {
 	return errors.Join(faults...)
 }
 
-// isSettled reports whether the outcome of a redrive leaves nothing to do.
+// isSettled reports whether the outcome of a redrive or dismissal leaves nothing to do.
 func isSettled(outcome string) bool {
-	return outcome == "applied" || outcome == "duplicate" || outcome == "ignored"
+	return outcome == "applied" || outcome == "duplicate" || outcome == "ignored" || outcome == "dismissed"
 }

@@ -1,5 +1,5 @@
 // Package eventcmd holds the commands that follow events through a cluster: 'event send' puts them in,
-// tail shows what comes out, and dead-letters shows and redrives what could not be applied.
+// tail shows what comes out, and dead-letters shows, redrives and dismisses what could not be applied.
 //
 // They take events of any type, and reach a cluster only through its HTTP API, never through Kafka.
 //
