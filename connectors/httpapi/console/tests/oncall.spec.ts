@@ -84,6 +84,29 @@ test("on call redrives all dead letters of a reason", async ({ page, rig }) => {
   await expect(findCard(page, "Backtest")).toContainText("Only the allocation and actions policies");
 });
 
+test("on call reads a dead letter, and dismisses it and the rest", async ({ page, rig }) => {
+  const { url } = await rig.startCluster(1);
+  await sendPickups(url, "booth", 3);
+  await signIn(page, url, "admin");
+  await openSection(page, "Dead letters");
+  await findRow(page, "booth-0").getByRole("link").click();
+  await expect(findCard(page, "Stored message")).toContainText('"sku": "mug"');
+  await checkView(page);
+  await clickButton(page, "Dismiss…");
+  const dialog = page.getByRole("dialog");
+  await expect(dialog.getByRole("button", { name: "Keep it" })).toBeFocused();
+  await clickButton(dialog, "Dismiss the dead letter");
+  await clickLink(page, "Pickup invalid · 2");
+
+  await clickButton(page, "Dismiss all with this reason");
+  await expect(dialog.getByRole("button", { name: "Keep them" })).toBeFocused();
+  await checkView(page);
+  await clickButton(dialog, "Dismiss all");
+  await expect(dialog.locator("dl > div")).toHaveText([/Dismissed\s*2/, /Could not be dismissed\s*0/]);
+  await clickButton(dialog, "Done");
+  await expect(page.getByText("There are no dead letters here.")).toBeVisible();
+});
+
 test("two editors of a policy collide, and one rolls back", async ({ page, browser, rig }) => {
   const { url } = await rig.startCluster(1, {}, {}, { hasArchive: true });
   const readPolicy = async () => (await callApi(`${url}/v1/policies/allocation`)).current;

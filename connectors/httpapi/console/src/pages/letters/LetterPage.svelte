@@ -14,11 +14,13 @@
   import Ref from "$ui/Ref.svelte";
   import Time from "$ui/Time.svelte";
   import Advice from "./Advice.svelte";
+  import Dismiss from "./Dismiss.svelte";
   import Redrive from "./Redrive.svelte";
 
   let { id }: { id: string } = $props();
   const answer = new Poll(() => get("/v1/dead-letters/{id}", { id }), { everyMs: 0 });
   const kinds: Record<string, RefKind> = { order: "order", sku: "item", location: "place" };
+  const returnToList = () => route.id === answer.value?.id && route.open(linkTo("dead-letters"));
 
   function nameField(name: string): string {
     const [, index, field] = /^lines\[(\d+)\]\.(.+)/.exec(name) ?? [];
@@ -30,10 +32,9 @@
 </script>
 
 <Page title={answer.value ? nameCode(answer.value.code) : t("Dead letter")} about={t("Dead letter {id}", { id })}>
-  {#snippet actions()}{#if answer.value}<Redrive
-        {id}
-        ondone={() => route.id === answer.value?.id && route.open(linkTo("dead-letters"))}
-      />{/if}{/snippet}
+  {#snippet actions()}
+    {#if answer.value}<Redrive {id} ondone={returnToList} /><Dismiss {id} ondone={returnToList} />{/if}
+  {/snippet}
   <Loaded from={answer}>
     {#snippet children({ cause, ...letter })}<Advice code={letter.code} />
       <Card title={t("Origin")}>
@@ -63,6 +64,18 @@
               {#if kind}<Ref {kind} id={value} />{:else}{value}{/if}
             </Fact>{:else}<Fact label={t("Key")}>{letter.key || "–"}</Fact>{/each}
         </Facts>
-      </Card>{/snippet}
+      </Card>
+      {#if letter.payload}
+        <Card title={t("Stored message")}><pre>{JSON.stringify(letter.payload, null, 2)}</pre></Card>
+      {/if}{/snippet}
   </Loaded>
 </Page>
+
+<style>
+  pre {
+    margin: 0;
+    padding: var(--gap);
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
+  }
+</style>

@@ -1,5 +1,6 @@
 <script lang="ts">
   import RotateCwIcon from "@lucide/svelte/icons/rotate-cw";
+  import Trash2Icon from "@lucide/svelte/icons/trash-2";
   import { get } from "$lib/api";
   import { formatNumber, sumBy } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
@@ -16,7 +17,8 @@
   import Time from "$ui/Time.svelte";
   import Advice from "./Advice.svelte";
   import Redrive from "./Redrive.svelte";
-  import RedriveAll from "./RedriveAll.svelte";
+  import type { LetterAction } from "./run.svelte";
+  import RunDialog from "./RunDialog.svelte";
 
   const reasons = new Poll(() => get("/v1/dead-letter-counts"), { everyMs: 60_000 }); // the node scans for these
   const letters = new Poll(
@@ -27,7 +29,8 @@
     { personal: true, everyMs: 10_000 },
   );
   const refreshBoth = () => Promise.all([reasons.refresh(), letters.refresh()]);
-  let redrivenCode = $state<string>();
+  let run = $state<{ action: LetterAction; code: string }>();
+  const openRun = (action: LetterAction) => (run = { action, code: route.query.code ?? "" });
 </script>
 
 <Page
@@ -36,9 +39,12 @@
 >
   {#snippet actions()}
     {#if route.query.code && letters.value?.items.length && session.allows("/v1/dead-letters/redrive", "post")}
-      <button class="primary" onclick={() => (redrivenCode = route.query.code)}>
+      <button class="primary" onclick={() => openRun("redrive")}>
         <RotateCwIcon size={14} />{t("Redrive all with this reason")}
       </button>
+    {/if}
+    {#if route.query.code && letters.value?.items.length && session.allows("/v1/dead-letters/dismiss", "post")}
+      <button onclick={() => openRun("dismiss")}><Trash2Icon size={14} />{t("Dismiss all with this reason")}</button>
     {/if}
   {/snippet}
   <Loaded from={reasons}>
@@ -65,8 +71,4 @@
     </List>
   </Card>
 </Page>
-{#if redrivenCode}<RedriveAll
-    code={redrivenCode}
-    onchange={refreshBoth}
-    onclose={() => (redrivenCode = undefined)}
-  />{/if}
+{#if run}<RunDialog {...run} onchange={refreshBoth} onclose={() => (run = undefined)} />{/if}

@@ -1,10 +1,11 @@
 import { post, toError, type Schemas } from "$lib/api";
 import { sumBy } from "$lib/format";
 
-type Count = Schemas["RedriveCount"];
+type Count = Schemas["RedriveCount"] | Schemas["DismissCount"];
+export type LetterAction = "redrive" | "dismiss";
 
-/** The redrive of all dead letters of one reason. The node does a page at a time, and says where to go on. */
-export class RedriveRun {
+/** Redrives or dismisses all dead letters of one reason. The node does a page at a time, and says where to go on. */
+export class LetterRun {
   state = $state<"ready" | "running" | "stopping" | "stopped" | "ended">("ready");
   counts = $state<Count[]>([]);
   total = $state(0);
@@ -12,10 +13,12 @@ export class RedriveRun {
   isComplete = $state(true);
   error = $state.raw<Error>();
   tried = $derived(sumBy(this.counts, ({ count }) => count));
+  #action: LetterAction;
   #code: string;
   #after?: string;
 
-  constructor(code: string) {
+  constructor(action: LetterAction, code: string) {
+    this.#action = action;
     this.#code = code;
   }
 
@@ -28,7 +31,7 @@ export class RedriveRun {
     this.state = "running";
     this.error = undefined;
     try {
-      do await this.#redrivePage();
+      do await this.#requestPage();
       while (this.#after && this.state === "running");
       this.state = this.#after ? "stopped" : "ended";
     } catch (error) {
@@ -42,8 +45,8 @@ export class RedriveRun {
     if (this.state === "running") this.state = "stopping";
   }
 
-  async #redrivePage() {
-    const page = await post("/v1/dead-letters/redrive", { body: { code: this.#code, after: this.#after } });
+  async #requestPage() {
+    const page = await post(`/v1/dead-letters/${this.#action}`, { body: { code: this.#code, after: this.#after } });
     for (const added of page.outcomes ?? []) {
       const known = this.counts.find(({ outcome, code }) => outcome === added.outcome && code === added.code);
       if (known) known.count += added.count;
