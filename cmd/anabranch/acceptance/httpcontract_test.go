@@ -201,8 +201,9 @@ func (c *apis) stockAt(lead int) known {
 		"/v1/customers/{type}/{value}/recommendations": knownPhone,
 		"/v1/epcis/capture/{id}":                       job.CaptureID, "/v1/epcis/events/{id}": "urn:f:0",
 		"/v1/shelves/{location}": "riverside", "/v1/scores/{location}": "riverside", "/v1/counts/{session}": "C-1", "/v1/tags/{epc}": "E28011606000020000000001",
-		"/v1/dead-letters/{id}/dismiss": list.DeadLetters[0].ID,
-		"/v1/totals/{currency}":         "CNY", "/v1/dead-letters/{id}": list.DeadLetters[0].ID, "/v1/dead-letters/{id}/redrive": list.DeadLetters[0].ID, "/v1/groups/{g}": "0"}
+		"/v1/totals/{currency}": "CNY", "/v1/dead-letters/{id}": list.DeadLetters[0].ID, "/v1/dead-letters/{id}/redrive": list.DeadLetters[0].ID, "/v1/groups/{g}": "0",
+
+		"/v1/dead-letters/{id}/dismiss": list.DeadLetters[len(list.DeadLetters)-1].ID}
 }
 
 // known gives a value that exists for each path with a parameter, and for %code, %customer and %alert in a body.

@@ -107,7 +107,7 @@ var eventBodies = map[string][]string{
 	"remove-node":  {`{"node":"n1"}`, `{"node":"n1","force":true}`, `{"node":"n9"}`},
 
 	"redrive-dead-letters":      {`{"code":"agent_invalid","limit":1}`},
-	"dismiss-dead-letters":      {`{"code":"agent_invalid","limit":1}`},
+	"dismiss-dead-letters":      {`{"code":"return_exceeds","limit":1}`},
 	"check-policy":              {`{"name":"service","service":{"enabled":true,"capacity":3}}`},
 	"check-condition":           {`{"use":"segment","when":"customer.favourites > %d","purpose":"marketing"}`},
 	"open-customer-card":        {`{"type":"loyalty","value":"served","location":"riverside"}`},
