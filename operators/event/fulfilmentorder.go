@@ -33,12 +33,14 @@ type FulfilmentOrder struct {
 
 // FulfilmentLine is the units of one order line in one stock pool.
 type FulfilmentLine struct {
-	Line      int64   `v:"line"`       // the line's number
-	SKU       string  `v:"sku"`        // the product
-	Pool      string  `v:"pool"`       // the stock pool
-	Quantity  int64   `v:"quantity"`   // the units that must still be shipped or handed over
-	Started   int64   `v:"started"`    // of those, the units that the location has reported as being picked or picked
-	InTransit int64   `v:"in_transit"` // of those, the units that are on their way to this pickup store
+	Line     int64  `v:"line"`     // the line's number
+	SKU      string `v:"sku"`      // the product
+	Pool     string `v:"pool"`     // the stock pool
+	Quantity int64  `v:"quantity"` // the units that must still be shipped or handed over
+	// Of `quantity`, the units for which the location has reported `order.picking` or `order.ready`. At the pickup
+	// store of a ship-to-store order, only `order.ready` counts.
+	Started   int64   `v:"started"`
+	InTransit int64   `v:"in_transit"` // of `quantity`, the units that are on their way to this pickup store
 	Decimals  int64   `v:"decimals"`   // 0, or 3 for weighed goods, whose quantities are in thousandths
 	Bundle    *Bundle `v:"bundle"`     // the bundle, if the line is a bundle component
 }

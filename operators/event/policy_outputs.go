@@ -7,7 +7,7 @@ import "anabranch.dev/state"
 type OutputsPolicy struct {
 	// Whether each location's open work on each order is published to `retail.fulfilment-orders`.
 	FulfilmentOrders bool `v:"fulfilment_orders"`
-	// How long a finished fulfilment order stays on its topic before a tombstone deletes it; 1 minute to 30 days.
+	// How long a finished fulfilment order stays on its topic before a tombstone deletes it; 1 second to 30 days.
 	KeepFinished state.Time `v:"keep_finished_us"`
 	// Whether each customer's current state is published to `retail.customer-states`.
 	CustomerStates bool `v:"customer_states"`

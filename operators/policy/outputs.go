@@ -23,5 +23,5 @@ func Outputs(r operators.Reader, policies operators.Broadcast[event.Policy]) *ev
 }
 
 func (k *checker) checkOutputs(p *event.OutputsPolicy) {
-	k.checkRange("keep_finished_us", int64(p.KeepFinished), int64(state.Minute), int64(maxKeepFinished))
+	k.checkRange("keep_finished_us", int64(p.KeepFinished), int64(state.Second), int64(maxKeepFinished))
 }

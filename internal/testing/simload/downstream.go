@@ -85,7 +85,8 @@ func (w *downstream) changeConsent(r *rand.Rand, now state.Time, emit func(sim.I
 	w.admin.sendEvent(emit, retail.TopicIdentities, "consent.changed", now, e, 0)
 }
 
-const keepFinished = state.Minute
+// keepFinished is longer than a cluster at rest waits for a timer, so some finished orders remain in the end.
+const keepFinished = 10 * state.Second
 
 func (w *downstream) intervene(r *rand.Rand, now state.Time, emit func(sim.Input)) {
 	e := &event.OrderIntervened{Order: pick(r, slices.Sorted(maps.Keys(w.shop.byNumber))), Author: "desk", Reason: "test",

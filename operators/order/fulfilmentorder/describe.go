@@ -80,7 +80,7 @@ func (w *work) addPart(rows *orderrow.Rows, l *orderrow.Line, part *orderrow.Res
 	case rows.Head.FindLeg(part) == orderrow.OnItsWay:
 		line.InTransit += part.Quantity
 		w.inTransit += part.Quantity
-	case rows.IsPicked(part.Location, part.DecidedBy()):
+	case isStarted(rows, part):
 		line.Started += part.Quantity
 		w.started += part.Quantity
 	}
@@ -90,6 +90,14 @@ func (w *work) addPart(rows *orderrow.Rows, l *orderrow.Line, part *orderrow.Res
 	if part.DecidedBy() >= w.newest.DecidedBy() {
 		w.newest = *part
 	}
+}
+
+// isStarted asks more of a store that gets parcels, because each parcel marks all of the store's units as being picked.
+func isStarted(rows *orderrow.Rows, part *orderrow.ReservedPart) bool {
+	if x := rows.Head.ReadExtras(); x.Pickup.MayBeShipped() && part.Location == x.Store && !rows.ReadProgress(x.Store).Ready {
+		return false
+	}
+	return rows.IsPicked(part.Location, part.DecidedBy())
 }
 
 // findLine returns the entry of a line and pool. The entries of the line that is being added are the last.
