@@ -12,6 +12,8 @@ type StateReaderOpener interface {
 type StateReader interface {
 	// FindTopicIDs returns the ids of the topics, by name. It leaves out a topic that is missing, or hidden by an ACL.
 	FindTopicIDs(ctx context.Context, topics []string) (map[string]string, error)
+	// CreateTopic creates a state topic unless it exists, and checks that it can be written.
+	CreateTopic(ctx context.Context, topic string) error
 	// ReadTopic visits the committed records up to the present end of each partition. The value of a tombstone is nil.
 	// The bytes are valid only during the visit. If a permission is missing, the error is a [RefusedError].
 	ReadTopic(ctx context.Context, topic string, visit func(key, value []byte)) error

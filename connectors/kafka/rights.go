@@ -35,10 +35,13 @@ func nameWriteRight(ctx context.Context, client *kgo.Client, topics []string, er
 	return nameTopicRight(err, "Write", strings.Join(topics, " or "))
 }
 
-// PrepareOutput creates an output topic if it is missing, and checks the right to write to it.
+// PrepareOutput creates an output topic if it is missing, and checks its compaction and the right to write to it.
 // Errors that a retry can't fix wrap [connectors.ErrPermanent].
 func (a *Admin) PrepareOutput(ctx context.Context, t Topic) error {
 	if _, err := a.CreateMissing(ctx, []Topic{t}); err != nil {
+		return err
+	}
+	if _, err := a.CheckCleanup(ctx, []Topic{t}); err != nil { // its settings may be unreadable, which is no fault
 		return err
 	}
 	details, err := listTopics(kadm.WithAuthorizedOps(ctx), a.adm, []string{t.Name})

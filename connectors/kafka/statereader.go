@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -45,6 +46,17 @@ func (r *stateReader) FindTopicIDs(ctx context.Context, topics []string) (map[st
 		}
 	}
 	return ids, nil
+}
+
+// CreateTopic implements [connectors.StateReader].
+func (r *stateReader) CreateTopic(ctx context.Context, topic string) error {
+	i := slices.IndexFunc(r.cfg.Outputs, func(t Topic) bool { return t.Name == topic })
+	if i < 0 {
+		return fmt.Errorf("topic %s is not one of the sink's outputs", topic)
+	}
+	ctx, cancel := context.WithTimeout(ctx, r.cfg.TransactionTimeout)
+	defer cancel()
+	return r.PrepareOutput(ctx, r.cfg.Outputs[i])
 }
 
 // ReadTopic implements [connectors.StateReader].

@@ -71,7 +71,7 @@ type RepublishPhase uint64
 const (
 	RepublishWalking  RepublishPhase = iota // records remain to be published
 	RepublishWalked                         // the topic may still have stale keys
-	RepublishFinished                       // the topic equals the rows, once the outbox is delivered
+	RepublishFinished                       // the topic equals the rows
 )
 
 var (

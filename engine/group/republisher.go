@@ -46,14 +46,14 @@ const (
 	republishShare = 3
 	// republishWait is how often a step that waits for delivery is tried.
 	republishWait = 50 * time.Millisecond
-	// republishRetry is the pause after a topic could not be read.
+	// republishRetry is the pause after a topic could not be created or read.
 	republishRetry = 10 * time.Second
 )
 
 // Codes of alarms. They are a contract.
 const (
-	// Alarm (not critical): A state topic could not be read during a republish, so it may still have keys that no
-	// longer exist. See docs/reference/topics/state-topics.md#republishing.
+	// Alarm (not critical): A state topic cannot be created or read, so a republish cannot finish. The topic may
+	// differ from the state. See docs/reference/topics/state-topics.md#republishing.
 	codeRepublishIncomplete = "republish_incomplete"
 )
 
@@ -62,7 +62,7 @@ type republishRun struct {
 	*republisher
 	kafka    connectors.StateReader
 	machines []*leader.Republisher // as the plan's state topics
-	topicIDs map[string]string     // by Kafka name
+	topicIDs map[string]string     // of the topics that are on, by Kafka name; "" for a missing topic
 	lookedUp time.Time
 }
 
@@ -72,7 +72,7 @@ func (p *republisher) republishWhileLeading(ctx context.Context, sink connectors
 	if !canRead || len(p.cfg.Core.Plan.StateTopics) == 0 {
 		return
 	}
-	run := &republishRun{republisher: p}
+	run := &republishRun{republisher: p, topicIDs: map[string]string{}}
 	for _, t := range p.cfg.Core.Plan.StateTopics {
 		run.machines = append(run.machines, leader.NewRepublisher(t, p.cfg.Core.Sharding(), rand.Text))
 		p.setProblem(t, republishProblem{})
@@ -121,23 +121,36 @@ func (run *republishRun) lookUpTopics(ctx context.Context) error {
 				names = append(names, run.cfg.Topics[t.Topic])
 			}
 		}
-	}); err != nil || len(names) == 0 {
+	}); err != nil {
 		return err
 	}
-	ids, err := run.kafka.FindTopicIDs(ctx, names)
-	if err == nil {
-		run.topicIDs, run.lookedUp = ids, time.Now()
+	clear(run.topicIDs)
+	if len(names) == 0 {
+		return nil
 	}
-	return err
+	ids, err := run.kafka.FindTopicIDs(ctx, names)
+	if err != nil {
+		return err
+	}
+	for _, name := range names {
+		run.topicIDs[name] = ids[name]
+	}
+	run.lookedUp = time.Now()
+	return nil
 }
 
 // takeStep returns how long the topic must pause.
 func (run *republishRun) takeStep(ctx context.Context, t *topology.StateTopic, machine *leader.Republisher) time.Duration {
+	if left := republishRetry - time.Since(run.findProblem(t).since); left > 0 {
+		return left
+	}
 	name := run.cfg.Topics[t.Topic]
+	topicID, wasLookedUp := run.topicIDs[name]
+	if wasLookedUp && topicID == "" {
+		return run.createTopic(ctx, t)
+	}
 	var action leader.RepublishAction
-	if _, err := run.replica.readState(func(c *core.Core, _ Store) {
-		action = machine.NextAction(c, run.topicIDs[name])
-	}); err != nil {
+	if _, err := run.replica.readState(func(c *core.Core, _ Store) { action = machine.NextAction(c, topicID) }); err != nil {
 		return republishPoll // the replica is stopping, which ends the leadership
 	}
 	switch action.Kind {
@@ -150,6 +163,16 @@ func (run *republishRun) takeStep(ctx context.Context, t *topology.StateTopic, m
 		return run.proposeStep(ctx, action.Control, machine)
 	}
 	run.setProblem(t, republishProblem{})
+	return republishPoll
+}
+
+// createTopic does not wait for the topic's next record, which would also create it, because none may come.
+func (run *republishRun) createTopic(ctx context.Context, t *topology.StateTopic) time.Duration {
+	name := run.cfg.Topics[t.Topic]
+	if err := run.kafka.CreateTopic(ctx, name); err != nil && ctx.Err() == nil {
+		run.setProblem(t, republishProblem{since: time.Now(), message: fmt.Sprintf("%s cannot be republished: %v", name, err),
+			action: "create the topic with cleanup.policy=compact, and grant the ACLs (docs/operate/kafka.md, Rights)"})
+	}
 	return republishPoll
 }
 
@@ -166,10 +189,6 @@ func (run *republishRun) proposeStep(ctx context.Context, step *core.Control, ma
 }
 
 func (run *republishRun) readTopic(ctx context.Context, t *topology.StateTopic, machine *leader.Republisher) time.Duration {
-	if left := republishRetry - time.Since(run.findProblem(t).since); left > 0 {
-		machine.FinishRead(false)
-		return left
-	}
 	name := run.cfg.Topics[t.Topic]
 	err := run.kafka.ReadTopic(ctx, name, func(key, value []byte) { machine.AddRecord(string(key), value) })
 	machine.FinishRead(err == nil)
@@ -197,7 +216,7 @@ func (p *republisher) findProblem(t *topology.StateTopic) republishProblem {
 	return p.problems[t.Topic]
 }
 
-// ListRepublishAlarms returns the state topics that this replica cannot read, if it leads.
+// ListRepublishAlarms returns the state topics that this replica cannot create or read, if it leads.
 func (p *republisher) ListRepublishAlarms() (list []connectors.Alarm) {
 	for _, t := range p.cfg.Core.Plan.StateTopics {
 		if problem := p.findProblem(t); problem.message != "" && p.lead.Leading() {
@@ -210,18 +229,34 @@ func (p *republisher) ListRepublishAlarms() (list []connectors.Alarm) {
 // RequestRepublish starts to republish a state topic. All groups should get the same token, because a shard that
 // moves to a group with another token is republished twice.
 func (p *republisher) RequestRepublish(ctx context.Context, alias, token string) error {
+	topic := p.cfg.Core.Plan.StateTopic(alias)
+	if topic == nil {
+		return fmt.Errorf("%w: state topic %s", connectors.ErrNotFound, alias)
+	}
 	request := &core.Republish{Topic: alias, Step: core.RepublishRequest, Token: token}
 	reply, err := p.requests.SubmitControl(ctx, core.Control{Kind: core.ControlRepublish, Republish: request})
 	if err == nil && reply.Outcome != core.OutcomeApplied {
 		err = fmt.Errorf("the request to republish %s was rejected: %s", p.cfg.Topics[alias], reply.Code)
 	}
+	p.setProblem(topic, republishProblem{}) // its cause may be gone
 	notify(p.wake)
 	return err
 }
 
 // DescribeStateTopics is linearizable.
 func (p *republisher) DescribeStateTopics(ctx context.Context) (list []connectors.StateTopicProgress, err error) {
+	var obstacle string
+	if _, err := p.lead.awaitCall(ctx, func(l *leadership) {
+		if d := l.machines.Delivery; d.State() == leader.Stopped {
+			obstacle = "delivery to Kafka has stopped: " + d.StateReason() + "; see 'anabranch cluster status'"
+		}
+	}); err != nil {
+		return nil, err
+	}
 	_, err = p.reader.queryCore(ctx, connectors.Linearizable, func(c *core.Core) error {
+		if c.IsPaused() {
+			obstacle = "the cluster is paused; the republish continues after the pause"
+		}
 		for _, t := range p.cfg.Core.Plan.StateTopics {
 			progress := leader.MeasureRepublish(c, t, p.cfg.Core.Sharding())
 			described := connectors.StateTopicProgress{Topic: p.cfg.Topics[t.Topic], IsOn: progress.IsOn,
@@ -229,8 +264,8 @@ func (p *republisher) DescribeStateTopics(ctx context.Context) (list []connector
 			if problem := p.findProblem(t); problem.message != "" {
 				described.Problem = problem.message + "; " + problem.action
 			}
-			if c.IsPaused() && progress.IsOn && progress.Finished < progress.Shards {
-				described.Problem = cmp.Or(described.Problem, "the cluster is paused; the republish continues after the pause")
+			if progress.IsOn && progress.Finished < progress.Shards {
+				described.Problem = cmp.Or(described.Problem, obstacle)
 			}
 			list = append(list, described)
 		}

@@ -31,11 +31,13 @@ type Republisher struct {
 // staleSearch finds the keys that may no longer belong on the topic.
 type staleSearch struct {
 	tokens map[state.Shard][]byte // of the shards' walks
-	index  uint64                 // the walks had ended by this entry,
-	time   state.Time             // and by this log time
+	index  uint64                 // what the steps have emitted by this entry,
+	time   state.Time             // and by this log time, must be delivered before the reading and before the end
 	found  map[string]struct{}    // during the reading
 	keys   []string               // after the reading; what remains to be checked
 	isRead bool
+
+	hasDeleted bool // since index
 }
 
 // placementSum changes whenever the set of served shards does. It is never zero.
@@ -64,6 +66,7 @@ const (
 // A step waits while the group has more than this to send, so that a republish never stops the input.
 const (
 	republishOutboxRecords = defaultOutboxRecords / 10
+	republishOutboxBytes   = 8 << 20
 	republishLaneMessages  = defaultLaneMessages / 4
 )
 
@@ -93,16 +96,16 @@ func (r *Republisher) NextAction(c *core.Core, topicID string) RepublishAction {
 	if len(r.toWalk) == 0 && r.search == nil {
 		r.surveyShards(c, status)
 	}
-	switch records, _ := c.OutboxDepth(); {
+	switch records, size := c.OutboxDepth(); {
 	case len(r.toWalk) == 0 && r.search == nil:
 		return RepublishAction{}
-	case records > republishOutboxRecords, c.LaneMessages() > republishLaneMessages:
+	case records > republishOutboxRecords, size > republishOutboxBytes, c.LaneMessages() > republishLaneMessages:
 		return RepublishAction{Kind: RepublishWait}
 	case len(r.toWalk) > 0:
 		shards := slices.Clone(r.toWalk[:min(len(r.toWalk), core.MaxRepublishStep)])
 		return r.proposeStep(core.Republish{Step: core.RepublishWalk, Token: r.newToken(), Shards: shards})
 	}
-	return r.continueSearch(c)
+	return r.continueSearch(c, status)
 }
 
 func (r *Republisher) proposeStep(step core.Republish) RepublishAction {
@@ -165,15 +168,19 @@ func listStageShards(c *core.Core, t *topology.StateTopic, sharding state.Shardi
 	return slices.DeleteFunc(c.Shards(), func(s state.Shard) bool { return s < first || int(s-first) >= count })
 }
 
-func (r *Republisher) continueSearch(c *core.Core) RepublishAction {
+func (r *Republisher) continueSearch(c *core.Core, status core.StateTopicStatus) RepublishAction {
 	s := r.search
+	if s.hasDeleted && len(s.keys) == 0 {
+		s.index, s.time, s.hasDeleted = status.Index, c.LogTime(), false
+	}
 	switch {
-	case !s.isRead && c.HasUnacked(s.index, s.time): // a stale record may still be on its way to the topic
+	case len(s.keys) == 0 && c.HasUnacked(s.index, s.time): // a stale record or a tombstone may still be on its way
 		return RepublishAction{Kind: RepublishWait}
 	case !s.isRead:
 		s.found = map[string]struct{}{}
 		return RepublishAction{Kind: RepublishRead}
 	case len(s.keys) > 0:
+		s.hasDeleted = true
 		return r.proposeStep(core.Republish{Step: core.RepublishDelete, Keys: s.takeKeys()})
 	}
 	var shards []core.ShardRef

@@ -24,12 +24,22 @@ func (o *Allocation) DescribeStateTopic() operators.StateTopic {
 		Edition:   o.findFulfilmentEdition,
 		FindOwner: func(recordKey string) string { return event.SplitRecordKey(recordKey)[0] },
 		HasRecord: o.FulfilmentOrders.HasRecord,
-		Republish: func(c operators.Context, _ string, _ int) (next string) {
-			order, _ := o.openOrder(c)
-			o.FulfilmentOrders.Republish(c, &order.rows, order.shared.load().fulfilmentOrders)
-			return ""
-		},
+		Republish: o.republishFulfilmentOrders,
 	}
+}
+
+// republishFulfilmentOrders does all its work in the first call. For a large order it returns a cursor nevertheless,
+// because that ends the engine's step.
+func (o *Allocation) republishFulfilmentOrders(c operators.Context, from string, _ int) (next string) {
+	if from != "" {
+		return ""
+	}
+	order, _ := o.openOrder(c)
+	o.FulfilmentOrders.Republish(c, &order.rows, order.shared.load().fulfilmentOrders)
+	if order.rows.IsLarge && order.head.Reserved > 0 {
+		return "published"
+	}
+	return ""
 }
 
 // findFulfilmentEdition also follows the deadlines policy, because a new version changes the deadlines of open orders.

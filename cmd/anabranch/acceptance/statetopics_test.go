@@ -88,15 +88,21 @@ func TestStockTopicIsRepublished(t *testing.T) {
 		}
 	}
 	wantOutput(t, 0, "up to date", "cluster", "republish", "--addr", n.HTTP)
-	awaitStockTopic(t, n.broker, "the command", want)
+	if got := readStockTopic(t, n.broker); !maps.Equal(got, want) {
+		t.Errorf("after the command, the topic has %v; want %v", got, want)
+	}
 	wantOutput(t, 1, "is not a state topic", "cluster", "republish", "retail.alerts", "--addr", n.HTTP)
 	wantOutput(t, 1, "is switched off", "cluster", "republish", "retail.fulfilment-orders", "--addr", n.HTTP)
 
 	if _, err := kadm.NewClient(client).DeleteTopic(t.Context(), stockTopic); err != nil {
 		t.Fatal(err)
 	}
-	makeTopics(t, n.broker)
-	awaitStockTopic(t, n.broker, "its recreation", want)
+	awaitStockTopic(t, n.broker, "its deletion", want)
+
+	if _, err := kadm.NewClient(client).CreateTopic(t.Context(), 1, 1, nil, "retail.fulfilment-orders"); err != nil {
+		t.Fatal(err)
+	}
+	wantOutput(t, 1, "want compact", "policy", "enable", "fulfilment-topic", "--addr", n.HTTP)
 
 	mirror := startCopyOfKafka(t, n.broker)
 	count("A", "shop", 4) // the mirror lacks this level, and there is no resend window

@@ -7,7 +7,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/orderrow"
-	"anabranch.dev/state"
 )
 
 // Source gives the facts about an order that are not in its head and lines.
@@ -34,7 +33,7 @@ type work struct {
 }
 
 // describeOpen returns the fulfilment orders of the locations that have reserved units, in the order of the lines.
-func (s *Source) describeOpen(c operators.Context, rows *orderrow.Rows) (list []*event.FulfilmentOrder) {
+func (s *Source) describeOpen(c operators.Context, rows *orderrow.Rows) (list []*work) {
 	if rows.Head.Reserved == 0 {
 		return nil
 	}
@@ -45,7 +44,7 @@ func (s *Source) describeOpen(c operators.Context, rows *orderrow.Rows) (list []
 			w := works[part.Location]
 			if w == nil {
 				w = &work{FulfilmentOrder: describeOrder(c, rows.Head, part.Location)}
-				works[part.Location], list = w, append(list, w.FulfilmentOrder)
+				works[part.Location], list = w, append(list, w)
 			}
 			w.addPart(rows, l, part)
 		}
@@ -54,13 +53,9 @@ func (s *Source) describeOpen(c operators.Context, rows *orderrow.Rows) (list []
 		works[d.Location].addDeadline(d)
 	}
 	awaitsSource := rows.AwaitsSource()
-	for _, f := range list {
-		w := works[f.Location]
+	for _, w := range list {
 		w.addTerms(rows.Head)
 		w.Status = w.chooseStatus(rows, awaitsSource)
-		if w.Method != event.MethodPickup {
-			s.addService(c, w)
-		}
 		w.omitLines()
 	}
 	return list
@@ -151,17 +146,23 @@ func (w *work) chooseStatus(rows *orderrow.Rows, awaitsSource bool) string {
 	return event.FulfilmentOpen
 }
 
-// addService prefers the part's own dates, because a decision's deliveries expire. A part has dates only if the order
-// has deadlines.
-func (s *Source) addService(r operators.Reader, w *work) {
-	var service string
-	var shipsBy state.Time
-	if part := &w.newest; part.Planned != 0 {
-		service, shipsBy = part.Service, part.Planned
-	} else if d := s.FindDelivery(r, part.DecidedBy(), w.Location); d != nil {
-		service, shipsBy = d.Service, d.ShipsBy
+// findDates returns what the latest decision has planned. A part has dates only if the order has deadlines. The
+// decision's own deliveries expire before its reservations, so the published dates stand in for them.
+func (s *Source) findDates(r operators.Reader, w *work, published Dates) Dates {
+	part := &w.newest
+	dates := Dates{Attempt: part.DecidedBy(), Service: part.Service, ShipsBy: part.Planned}
+	switch {
+	case w.Method == event.MethodPickup:
+		return Dates{}
+	case dates.ShipsBy != 0:
+		return dates
+	case published.Attempt == dates.Attempt:
+		return published
 	}
-	w.Service, w.ShipsBy = cmp.Or(service, w.Service), shipsBy
+	if d := s.FindDelivery(r, dates.Attempt, w.Location); d != nil {
+		dates.Service, dates.ShipsBy = d.Service, d.ShipsBy
+	}
+	return dates
 }
 
 func (w *work) omitLines() {

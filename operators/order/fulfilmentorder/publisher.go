@@ -26,6 +26,14 @@ type Publisher struct {
 type Published struct {
 	Hash     uint64     `v:"hash"`     // of the record; 0 if the topic may have another record
 	Finished state.Time `v:"finished"` // when the location's work ended; 0 while it has units
+	Dates    Dates      `v:"dates"`
+}
+
+// Dates are what one attempt has planned for a location's parcel.
+type Dates struct {
+	Attempt int64      `v:"attempt"`
+	Service string     `v:"service"`
+	ShipsBy state.Time `v:"ships_by"`
 }
 
 // rowLifetime outlasts an order and the time for which a finished fulfilment order is kept. Only the rows of a topic
@@ -68,7 +76,8 @@ func (p *Publisher) Republish(c operators.Context, rows *orderrow.Rows, policy *
 	}
 	for _, location := range p.published.Keys(c, "") {
 		row, _ := p.published.Get(c, location)
-		p.published.Set(c, location, Published{Finished: row.Finished})
+		row.Hash = 0
+		p.published.Set(c, location, row)
 	}
 	p.Review(c, rows, policy)
 }
@@ -110,21 +119,27 @@ func (p *Publisher) publishChanges(c operators.Context, rows *orderrow.Rows, pol
 		if senders[location] {
 			f.Status = event.FulfilmentClosed
 		}
-		p.publishIfChanged(c, f, finished)
+		p.publishIfChanged(c, f, row, Published{Finished: finished})
 		nextDeletion = min(cmp.Or(nextDeletion, deletion), deletion)
 	}
-	for _, f := range open {
-		p.publishIfChanged(c, f, 0)
+	for _, w := range open {
+		last, _ := p.published.Get(c, w.Location)
+		dates := p.Source.findDates(c, w, last.Dates)
+		w.Service, w.ShipsBy = cmp.Or(dates.Service, w.Service), dates.ShipsBy
+		p.publishIfChanged(c, w.FulfilmentOrder, last, Published{Dates: dates})
 	}
 	if nextDeletion != 0 {
 		p.ScheduleReview(c, nextDeletion)
 	}
 }
 
-func (p *Publisher) publishIfChanged(c operators.Context, f *event.FulfilmentOrder, finished state.Time) {
-	row := Published{Hash: hashContent(f), Finished: finished}
-	if last, _ := p.published.Get(c, f.Location); last != row {
+// publishIfChanged completes the next row with the record's hash.
+func (p *Publisher) publishIfChanged(c operators.Context, f *event.FulfilmentOrder, last, next Published) {
+	next.Hash = hashContent(f)
+	if next.Hash != last.Hash {
 		p.Changed.Emit(c, RecordKey(f.Order, f.Location), f)
-		p.published.Set(c, f.Location, row)
+	}
+	if next != last {
+		p.published.Set(c, f.Location, next)
 	}
 }

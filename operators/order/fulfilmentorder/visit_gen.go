@@ -23,13 +23,29 @@ func (o *Publisher) Declare(d *operators.Declaration) {
 
 func (x *Published) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Uint(x.Hash).Int(int64(x.Finished)))
+		e.End(e.Fields(3).Uint(x.Hash).Int(int64(x.Finished)).Struct(e, &x.Dates))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).Uint(&x.Hash).Int((*int64)(&x.Finished))
+		state.VisitStruct(v, "dates", &x.Dates)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(18)
+		b.Add(23).AddStruct(true, &x.Dates)
 	} else {
 		v.Uint("hash", &x.Hash)
 		v.Time("finished", &x.Finished)
+		state.VisitStruct(v, "dates", &x.Dates)
+	}
+}
+
+func (x *Dates) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(x.Attempt).String(x.Service).Int(int64(x.ShipsBy)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int(&x.Attempt).String(&x.Service).Int((*int64)(&x.ShipsBy))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Service))
+	} else {
+		v.Int("attempt", &x.Attempt)
+		v.String("service", &x.Service)
+		v.Time("ships_by", &x.ShipsBy)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/engine/archive/restore"
 	"anabranch.dev/engine/node"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 )
 
@@ -35,6 +36,7 @@ type toldRecord struct {
 	Partition int32           `json:"partition"`
 	Offset    int64           `json:"offset"`
 	Order     string          `json:"order,omitempty"`
+	Deleted   string          `json:"deleted_key,omitempty"` // of a tombstone, whose record is null
 	Record    json.RawMessage `json:"record"`
 }
 
@@ -83,9 +85,13 @@ func (k *kafkaCheck) writeToldFile(ctx context.Context, cut *restore.CutState) (
 
 // warnOfRecords says what the listed records mean for their consumers.
 func (w *toldWriter) warnOfRecords() {
-
 	for _, topic := range w.file.Plan.Topics {
-		if name := w.workspace.Node.Topics[topic.Alias]; topic.Compacted && w.report.Told.Topics[name] > 0 {
+		switch name := w.workspace.Node.Topics[topic.Alias]; {
+		case !topic.Compacted || w.report.Told.Topics[name] == 0:
+		case w.file.Plan.StateTopic(topic.Alias) != nil:
+			w.warnf("compacted topic %s keeps the old cluster's values until the restored cluster has republished it, "+
+				"which needs feature level %d; see 'anabranch cluster republish --status'", name, feature.StateTopics)
+		default:
 			w.warnf("compacted topic %s keeps the old cluster's last value for each key until the key is updated; "+
 				"consumers should query the API for the keys listed in %s",
 				name, w.request.BackupDir+toldSuffix)
@@ -133,6 +139,9 @@ func (w *toldWriter) addRecord(partition connectors.PartitionID, r *connectors.R
 		return nil
 	}
 	line := toldRecord{Topic: partition.Topic, Partition: partition.Partition, Offset: r.Offset, Record: r.Value}
+	if r.Value == nil {
+		line.Deleted = string(r.Key)
+	}
 	if w.findOrder != nil {
 		line.Order = w.findOrder(w.aliases[partition.Topic], findHeader(r, "ce_type"), string(r.Key))
 	}

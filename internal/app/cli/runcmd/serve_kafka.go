@@ -76,7 +76,16 @@ func (s *server) prepareTopicsOnce(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	unchecked, err := s.admin.CheckCleanup(ctx, topics)
+	if err := s.checkCompaction(ctx, topics); err != nil {
+		return err
+	}
+	return s.logWeaknesses(ctx, topics, outputs)
+}
+
+// checkCompaction only warns of an optional topic, which may not be in use. Enabling such a topic checks it again.
+func (s *server) checkCompaction(ctx context.Context, topics []kafka.Topic) error {
+	isOptional := func(t kafka.Topic) bool { return t.Optional }
+	unchecked, err := s.admin.CheckCleanup(ctx, slices.DeleteFunc(slices.Clone(topics), isOptional))
 	if len(unchecked) > 0 {
 		s.log.Warn("cleanup.policy must be compact, but can't be checked without the DescribeConfigs ACL",
 			"topics", unchecked)
@@ -84,7 +93,12 @@ func (s *server) prepareTopicsOnce(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return s.logWeaknesses(ctx, topics, outputs)
+	_, err = s.admin.CheckCleanup(ctx, slices.DeleteFunc(slices.Clone(topics), func(t kafka.Topic) bool { return !t.Optional }))
+	if errors.Is(err, connectors.ErrPermanent) {
+		s.log.Warn("an optional state topic is not compacted, so Kafka may delete current records", "err", err)
+		return nil
+	}
+	return err
 }
 
 // logWeaknesses names what weakens a promise, in one line per cause. The node runs regardless.
