@@ -136,7 +136,8 @@ func (d *Decoder) Decode(alias string, r *connectors.RawRecord, emit func(operat
 	}
 	if tx.fault != nil {
 		// It has no id, so that a redrive does not take it for the first of several events.
-		tx.events = append(tx.events[:0], operators.Event{Offset: r.Offset, Type: unmappedType, Source: string(d.source.Bytes()), Reject: tx.fault})
+		tx.events = append(tx.events[:0], operators.Event{Offset: r.Offset, Type: unmappedType, Source: string(d.source.Bytes()),
+			Trace: wire.ReadTrace(r.Headers), Reject: tx.fault})
 	} else {
 		r.Unpacked = max(r.Unpacked, tx.written)
 	}

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/connectors/registry"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/lib/timezone"
+	"anabranch.dev/internal/lib/tracecontext"
 	"anabranch.dev/operators"
 )
 
@@ -127,7 +128,9 @@ func (tx *txn) unpackRecord() {
 		tx.root, tx.fault = d.events.ParseRecord(&tx.parser, &tx.raw)
 	}
 	for _, h := range tx.raw.Headers { // the others would change how the mapped event is read
-		if strings.HasSuffix(strings.ToLower(h.Key), "traceparent") || wire.IsDryRun(h.Key, string(h.Value)) {
+		name := strings.ToLower(h.Key)
+		isTrace := strings.HasSuffix(name, tracecontext.ParentHeader) || strings.HasSuffix(name, tracecontext.StateHeader)
+		if isTrace || wire.IsDryRun(h.Key, string(h.Value)) {
 			if len(tx.mapped.Headers) < wire.MaxUnknownNames {
 				tx.mapped.Headers = append(tx.mapped.Headers, h)
 			}

@@ -9,6 +9,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire/internal/notation"
+	"anabranch.dev/internal/lib/tracecontext"
 	"anabranch.dev/operators"
 )
 
@@ -93,11 +94,15 @@ func (e *Encoder) EncodeInto(buf *connectors.OutBuffer, r *operators.Record) (co
 	h[2].Value = added(append(b, e.source...))
 	h[3].Value = added(append(b, r.Type...))
 	h[4].Value = added(notation.AppendWall(b, r.Time))
-	if h[6].Value = added(append(b, r.Cause.Trace...)); r.Cause.Trace == "" {
-		h = h[:6]
+	if trace := r.Cause.Trace; trace != "" {
+		parent := added(append(b, tracecontext.Parent(trace)...))
+		headers = append(headers, connectors.Header{Key: headerTrace, Value: parent})
+		if state := tracecontext.State(trace); state != "" {
+			headers = append(headers, connectors.Header{Key: headerTraceState, Value: added(append(b, state...))})
+		}
 	}
 	buf.Bytes, buf.Headers = b, headers
-	return connectors.OutRecord{Topic: topic, Key: key, Value: value, Headers: slices.Clip(h)}, nil
+	return connectors.OutRecord{Topic: topic, Key: key, Value: value, Headers: slices.Clip(headers[first:])}, nil
 }
 
 // outHeaders are the headers of an outgoing record, with the values that all share.
@@ -105,7 +110,6 @@ var outHeaders = []connectors.Header{
 	0: {Key: headerSpecVersion, Value: []byte("1.0")},
 	1: {Key: headerID}, 2: {Key: headerSource}, 3: {Key: headerType}, 4: {Key: headerTime},
 	5: {Key: headerContentType, Value: []byte("application/json")},
-	6: {Key: headerTrace},
 }
 
 // Value is the record's value, also used for the live feed.

@@ -83,8 +83,7 @@ func (tx *txn) findData() uint32 {
 	return 0
 }
 
-// Header names of CloudEvents' Kafka binding in binary mode, and of W3C Trace
-// Context.
+// Header names of CloudEvents' Kafka binding in binary mode.
 const (
 	headerID          = "ce_id"
 	headerSource      = "ce_source"
@@ -92,8 +91,6 @@ const (
 	headerTime        = "ce_time"
 	headerSpecVersion = "ce_specversion"
 	headerContentType = "content-type"
-	headerTrace       = "traceparent"
-	headerEventTrace  = "ce_traceparent" // CloudEvents' extension for tracing
 )
 
 // headers is what wire reads of a record's headers.
@@ -108,10 +105,10 @@ type headers struct {
 	change                rowChange
 }
 
-// read reads a record's headers. The record's trace takes precedence over the event's.
+// read reads a record's headers.
 func (h *headers) read(list []connectors.Header) {
 	h.all = list
-	var eventTrace []byte
+	hasTrace := false
 	for i := range list {
 		switch v, name := list[i].Value, respellHeader(list[i].Key); name {
 		case headerSpecVersion:
@@ -130,18 +127,16 @@ func (h *headers) read(list []connectors.Header) {
 			if media := parseMediaType(v); list[i].Key == headerContentType || h.contentType == "" && (isMessagePack(media) || isStructured(media)) {
 				h.contentType = media
 			}
-		case headerTrace:
-			h.setTrace(v)
-		case headerEventTrace:
-			eventTrace = v
+		case headerTrace, headerEventTrace:
+			hasTrace = true
 		case "__op", "__deleted":
 			h.change.deleted = h.change.deleted || saysDeleted(name, string(v))
 		default:
 			h.dryRun = h.dryRun || isDryRunName(name) && !document.MeansNo(string(v))
 		}
 	}
-	if h.trace == "" {
-		h.setTrace(eventTrace)
+	if hasTrace {
+		h.trace = ReadTrace(list)
 	}
 	h.binary = h.binary && !isStructured(h.contentType)
 	if hasPrefix(h.typ, `"`) { // Spring writes headers as JSON
@@ -170,13 +165,6 @@ func parseMediaType(header []byte) string {
 	return media
 }
 
-// setTrace keeps a traceparent if it is valid.
-func (h *headers) setTrace(v []byte) {
-	if isTrace(v) {
-		h.trace = string(v)
-	}
-}
-
 // isMessagePack reports whether a content type declares MessagePack.
 func isMessagePack(contentType string) bool {
 	switch contentType {
@@ -200,23 +188,4 @@ func isJSON(contentType string) bool {
 // in structured mode).
 func isStructured(contentType string) bool {
 	return contentType == "application/cloudevents+json" || contentType == "application/cloudevents-batch+json"
-}
-
-// isTrace checks a traceparent of version 00 (W3C Trace Context, §3.2). What is
-// none is ignored, as the standard asks.
-func isTrace(v []byte) bool {
-	if len(v) != 55 {
-		return false
-	}
-	for i, c := range v {
-		switch {
-		case i == 2 || i == 35 || i == 52:
-			if c != '-' {
-				return false
-			}
-		case i < 2 && c != '0', (c < '0' || c > '9') && (c < 'a' || c > 'f'):
-			return false
-		}
-	}
-	return true
 }

@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/connectors/wire/internal/wiretest"
+	"anabranch.dev/internal/lib/tracecontext"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -155,7 +156,7 @@ func FuzzCloudEvents(f *testing.F) {
 			return
 		}
 		e := got[0]
-		if e.ID == "" || e.Source == "" || e.Type == "" || e.Time <= 0 || e.Trace != "" && !isTrace([]byte(e.Trace)) {
+		if e.ID == "" || e.Source == "" || e.Type == "" || e.Time <= 0 || tracecontext.Parse(tracecontext.Parent(e.Trace), tracecontext.State(e.Trace)) != e.Trace {
 			t.Fatalf("Decode = %+v; want a whole envelope", e)
 		}
 		e.Payload.Value.Visit(&equator{writer: writer{b: []byte{'{'}}})

@@ -32,8 +32,8 @@ func (tx *txn) decodeObject() (operators.Event, operators.Mark) {
 		}
 	}
 	structured := tx.isStructuredEvent()
-	if structured && tx.headers.trace == "" {
-		tx.headers.setTrace(tx.uncheckedField(headerTrace, nil))
+	if structured {
+		tx.readStructuredTrace()
 	}
 	name := tx.envelopeField("type", tx.headers.typ)
 	if string(name) == markType {

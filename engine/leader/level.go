@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/tracecontext"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -27,6 +28,9 @@ type ignorable interface {
 // encoding it at that level would drop a field that is set: without its decimals, 1.5 kg would be
 // 1,500 units. Every build can apply a reject.
 func RejectAboveLevel(e *operators.Event, level uint64, plan *topology.Plan, check *state.LevelCheck) {
+	if level < feature.TraceStates { // earlier builds would write the state into the traceparent header
+		e.Trace = tracecontext.Parent(e.Trace)
+	}
 	e.Change = e.Change.TrimToLevel(level)
 	if e.Change != nil && level < feature.TableChanges {
 		dropChange(e)

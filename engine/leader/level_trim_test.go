@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/leader"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -71,5 +72,16 @@ func TestLandingsChangeNothingBeforeTheirLevel(t *testing.T) {
 	}
 	if page.Reject == nil || page.Reject.Code != operators.CodeIgnored {
 		t.Errorf("a page view at level 6: reject %v; want it ignored", page.Reject)
+	}
+}
+
+func TestTraceStateWaitsForItsLevel(t *testing.T) {
+	const parent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
+	for level, want := range map[uint64]string{feature.TraceStates - 1: parent, feature.TraceStates: parent + ",shop=7"} {
+		e := operators.Event{Trace: parent + ",shop=7"}
+		leader.RejectAboveLevel(&e, level, nil, new(state.LevelCheck))
+		if e.Trace != want || e.Reject != nil {
+			t.Errorf("at level %d: trace %q, reject %v; want %q", level, e.Trace, e.Reject, want)
+		}
 	}
 }

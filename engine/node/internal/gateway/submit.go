@@ -9,6 +9,8 @@ import (
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/leader"
 	"anabranch.dev/engine/node/internal/rpc"
+	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/tracecontext"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -38,7 +40,8 @@ func (rq *Requests) SubmitEvent(ctx context.Context, e operators.Event, answer b
 // for the level that the cluster was formed at.
 func (rq *Requests) fitToLevel(ctx context.Context, e *operators.Event) error {
 	level, input, check := rq.replicas.HighestLevel(), rq.cfg.Plan.Input(e.Type), new(state.LevelCheck)
-	if e.Payload.Value != nil && (input != nil && input.Since > level || check.FindLostField(e.Payload.Value, uint8(level)) != "") {
+	losesState := level < feature.TraceStates && tracecontext.State(e.Trace) != ""
+	if losesState || e.Payload.Value != nil && (input != nil && input.Since > level || check.FindLostField(e.Payload.Value, uint8(level)) != "") {
 		if err := rq.router.AwaitFoundingLevel(ctx); err != nil {
 			return err
 		}
