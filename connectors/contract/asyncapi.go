@@ -83,18 +83,21 @@ func newReference(where, name string) object { return object{"$ref": "#/" + wher
 // inHeaders may stand in for fields of the envelope.
 func inHeaders() *huma.Schema {
 	o := newObject()
-	for _, name := range []string{"ce_id", "ce_source", "ce_type", "ce_time", "content-type", "traceparent"} {
+	for _, name := range []string{"ce_id", "ce_source", "ce_type", "ce_time", "content-type", "traceparent", "tracestate"} {
 		o.Properties[name] = &huma.Schema{Type: huma.TypeString}
 	}
 	return o
 }
 
-// outHeaders are CloudEvents' in binary mode.
+// outHeaders are CloudEvents' in binary mode, the trace context and the incarnation.
 func outHeaders() *huma.Schema {
 	o := inHeaders()
 	for _, name := range []string{"ce_specversion", "ce_id", "ce_source", "ce_type", "ce_time", "content-type"} {
 		addField(o, name, &huma.Schema{Type: huma.TypeString})
 	}
+	// It is not required, because a topic may still hold the records of earlier releases.
+	o.Properties["incarnation"] = &huma.Schema{Type: huma.TypeString, Pattern: "^[1-9][0-9]*$",
+		Description: "The generation of the cluster that wrote the record, as a decimal number. A restore increases it."}
 	return o
 }
 

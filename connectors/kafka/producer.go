@@ -52,7 +52,7 @@ func NewProducer(cfg Config) (*Producer, error) {
 // Produce queues a record; it blocks while too much is queued. A record that
 // could not be written shows as the error of a later call, or of Flush.
 func (p *Producer) Produce(ctx context.Context, r connectors.OutRecord, partition int32) error {
-	record := new(recordSlab).convertRecords([]connectors.OutRecord{r})[0]
+	record := new(recordSlab).convertRecords([]connectors.OutRecord{r}, nil)[0]
 	record.Partition = partition
 	p.client.Produce(ctx, record, func(r *kgo.Record, err error) {
 		if err != nil {

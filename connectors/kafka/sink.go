@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -21,6 +22,8 @@ type Sink struct {
 	groups     int32
 	compressor *compressor
 	slab       recordSlab
+
+	incarnation kgo.RecordHeader // is added to every output record
 
 	producers    []*kgo.Client // one per slot; empty while not open
 	next         int64         // offset after our last progress record
@@ -43,6 +46,10 @@ const maxBatchBytes = 1048588
 // core keeps a record below 1 MiB in its compact encoding, but as JSON it may be several times
 // larger.
 const sinkBatchBytes = 16 << 20
+
+// incarnationHeader names the incarnation that has written a record, which need not be the one that decided it. So
+// within a partition the value does not go back when a restored outbox is delivered. It is no part of a [recordID].
+const incarnationHeader = "incarnation"
 
 // errNotOpen: Send before Open, or after an error.
 var errNotOpen = errors.New("sink is not open")
@@ -73,7 +80,8 @@ func NewSink(cfg Config, group, groups int) (*Sink, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Sink{cfg: cfg, group: int32(group), groups: int32(groups), compressor: c}, nil
+	incarnation := kgo.RecordHeader{Key: incarnationHeader, Value: strconv.AppendUint(nil, cfg.Incarnation, 10)}
+	return &Sink{cfg: cfg, group: int32(group), groups: int32(groups), compressor: c, incarnation: incarnation}, nil
 }
 
 // Slots is the number of transactional ids to rotate over.
@@ -184,7 +192,7 @@ func (s *Sink) Send(ctx context.Context, slot int, records []connectors.OutRecor
 
 // sendPlain sends without a transaction.
 func (s *Sink) sendPlain(ctx context.Context, producer *kgo.Client, records []connectors.OutRecord) error {
-	if err := produceRecords(ctx, producer, s.slab.convertRecords(records)); err != nil {
+	if err := produceRecords(ctx, producer, s.slab.convertRecords(records, &s.incarnation)); err != nil {
 		return fmt.Errorf("produce %d records: %w", len(records), s.cfg.classifySendError(err))
 	}
 	return nil
@@ -195,7 +203,7 @@ func (s *Sink) sendTransaction(ctx context.Context, producer *kgo.Client, record
 	if err := producer.BeginTransaction(); err != nil {
 		return fmt.Errorf("begin transaction: %w", s.cfg.classifySendError(err))
 	}
-	out := s.slab.convertRecords(records)
+	out := s.slab.convertRecords(records, &s.incarnation)
 	marks := s.progressRecords(through)
 	if err := produceRecords(ctx, producer, append(out, marks...)); err != nil {
 		if !errors.Is(ctx.Err(), context.DeadlineExceeded) { // an abort would wait for the same broker, and delay the next Open
@@ -245,8 +253,9 @@ type recordSlab struct {
 	headers []kgo.RecordHeader
 }
 
-// convertRecords converts records. The client must be done with those of the call before.
-func (s *recordSlab) convertRecords(records []connectors.OutRecord) []*kgo.Record {
+// convertRecords converts records, and appends a header to each unless it is nil. The client must be done with the
+// records of the call before.
+func (s *recordSlab) convertRecords(records []connectors.OutRecord, extra *kgo.RecordHeader) []*kgo.Record {
 	slab, headers := slices.Grow(s.records[:0], len(records))[:len(records)], s.headers[:0]
 	clear(slab)
 	out := make([]*kgo.Record, len(records))
@@ -255,6 +264,9 @@ func (s *recordSlab) convertRecords(records []connectors.OutRecord) []*kgo.Recor
 		headers = slices.Grow(headers, len(r.Headers))[:first+len(r.Headers)]
 		for j := range r.Headers {
 			headers[first+j].Key, headers[first+j].Value = r.Headers[j].Key, r.Headers[j].Value
+		}
+		if extra != nil {
+			headers = append(headers, *extra)
 		}
 		k.Topic, k.Key, k.Value, k.Headers = r.Topic, r.Key, r.Value, headers[first:]
 		out[i] = k

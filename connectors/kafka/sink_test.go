@@ -89,8 +89,8 @@ func testTombstonesHeadersAndPartitions(t *testing.T, b *testBroker) {
 	}
 	f := b.fetcher()
 	r, err := f.ReadOne(b.ctx, ids[2], 0)
-	if err != nil || r.Value != nil || string(r.Key) != "foobar" || len(r.Headers) != 1 || string(r.Headers[0].Value) != "d-1" {
-		t.Errorf("record of key foobar in partition 2 = %+v, %v; want a tombstone with a header", r, err)
+	if err != nil || r.Value != nil || string(r.Key) != "foobar" || len(r.Headers) != 2 || string(r.Headers[0].Value) != "d-1" {
+		t.Errorf("record of key foobar in partition 2 = %+v, %v; want a tombstone with its header and the incarnation", r, err)
 	}
 	if r, err := f.ReadOne(b.ctx, ids[0], 0); err != nil || string(r.Key) != "21" {
 		t.Errorf("record of key 21 in partition 0 = %+v, %v", r, err)
