@@ -22,6 +22,7 @@ var homes = map[string][]string{
 	"github.com/valyala/fastjson":             {"bench/peers"},
 	"github.com/vmihailenco/msgpack/v5":       {"state/codec", "connectors/wire/document", "connectors/wire/internal/wiretest"},
 	"github.com/prometheus/client_golang":     {"internal/lib/metrics"},
+	"go.opentelemetry.io/proto/slim/otlp":     {"internal/lib/spans", "internal/testing/otlp"},
 	"cel.dev/cel-go":                          {"operators/policy"},
 	"github.com/prometheus/prometheus":        {"docs"},
 	"github.com/danielgtaylor/huma/v2":        {"connectors/contract", "connectors/httpapi/..."},
