@@ -139,6 +139,12 @@ install_minio() {
   [ -x "$dir/bin/minio" ] || announce micromamba create -q -y -p "$dir" -c conda-forge minio-server=2025.01.20
 }
 
+# otel-tui is the real OTLP receiver of the tracing test.
+install_otel_tui() {
+  local dir=${XDG_CACHE_HOME:-$HOME/.cache}/anabranch/otel-tui
+  [ -x "$dir/bin/otel-tui" ] || announce micromamba create -q -y -p "$dir" -c conda-forge otel-tui=0.7.1
+}
+
 # list_files PATTERN… lists the files that git tracks or would add.
 list_files() {
   git ls-files --cached --others --exclude-standard -- "$@" | sort -u | grep -vxFf <(git ls-files --deleted)

@@ -100,7 +100,7 @@ func New(cfg Config) (http.Handler, error) {
 	registerConsole(mux)
 	registerProfiles(mux)
 	mux.HandleFunc("/", unknownPathHandler(mux))
-	return router.Wrap(guardAccess(&cfg, callers, limitLiveFeeds(cfg.LiveFeeds, mux))), nil
+	return router.Wrap(guardAccess(&cfg, callers, limitLiveFeeds(cfg.LiveFeeds, carryTrace(mux)))), nil
 }
 
 // OpenAPI is the OpenAPI document of the operations for a plan, on a server with these features.

@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/internal/lib/tracecontext"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -161,6 +162,7 @@ type publicDeadLetter struct{ *operators.DeadLetter }
 func (l publicDeadLetter) Visit(v state.Visitor) {
 	d := *l.DeadLetter
 	d.Key = wire.ShownKey(d.Key)
+	d.Cause.Trace = tracecontext.Parent(d.Cause.Trace)
 	v.String("id", &d.ID)
 	v.String("code", &d.Code)
 	v.String("stage", &d.Stage)

@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/engine/peer"
 	"anabranch.dev/engine/raftlog"
 	"anabranch.dev/internal/lib/metrics"
+	"anabranch.dev/internal/lib/spans"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -100,6 +101,7 @@ type Config struct {
 
 	Log     *slog.Logger
 	Metrics *metrics.Group
+	Spans   *spans.Exporter // nil: none are exported
 
 	// Disk replaces the log's disk, for tests.
 	Disk func(o *raftlog.Options)

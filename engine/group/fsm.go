@@ -87,8 +87,11 @@ func (f *fsm) applyCommand(l *raft.Log) {
 	}
 	committed := time.Now()
 	f.replica.applyEntry(l.Index, entry, func(a leader.Applied) {
-		a.Own = own != nil
-		f.publishOutput(a, entry)
+		applied := appliedEntry{Applied: a, entry: entry}
+		if own != nil {
+			applied.Own, applied.proposed = true, own.at
+		}
+		f.publishOutput(applied)
 	})
 	if own != nil { // only now, so that the decision does not wait for it
 		f.cfg.Metrics.ObserveCommit(committed.Sub(own.at))
@@ -107,8 +110,8 @@ func (f *fsm) decodeEntry(l *raft.Log, own *proposal) (*core.Entry, error) {
 }
 
 // publishOutput runs under the apply mutex, and must not block.
-func (f *fsm) publishOutput(a leader.Applied, entry *core.Entry) {
-	out := a.Output
+func (f *fsm) publishOutput(a appliedEntry) {
+	out, entry := a.Output, a.entry
 	if f.cfg.Archiver != nil {
 		f.cfg.Archiver.NoteApplied(entry, out)
 	}
@@ -127,7 +130,7 @@ func (f *fsm) publishOutput(a leader.Applied, entry *core.Entry) {
 		}
 	}
 	f.replica.announceChanges(out)
-	f.lead.postApplied(appliedEntry{a, entry})
+	f.lead.postApplied(a)
 }
 
 func (f *fsm) countRecords(records []*operators.Record) {

@@ -45,7 +45,8 @@ type proposal struct {
 
 type appliedEntry struct {
 	leader.Applied
-	entry *core.Entry
+	entry    *core.Entry
+	proposed time.Time // of an own entry
 }
 
 type fetchedBatch struct {

@@ -126,6 +126,16 @@ func (t latencyTracker) recordArrival(b fetchedBatch) {
 	}
 }
 
+// findArrival returns when a record that has just been applied arrived.
+func (t latencyTracker) findArrival(p connectors.PartitionID, offset int64) (at time.Time, isKnown bool) {
+	for _, a := range t[p] {
+		if offset < a.below {
+			return a.at, true
+		}
+	}
+	return at, false
+}
+
 func (t latencyTracker) observeEntry(e *core.Entry, intake *leader.Intake, m *metrics.Group) {
 	for i := range e.Items {
 		r := e.Items[i].Range

@@ -199,6 +199,9 @@ func (l *leadership) drainInbox(now state.Time) {
 }
 
 func (l *leadership) handleApplied(a *appliedEntry) {
+	if a.Own && l.cfg.Spans != nil {
+		l.traceEntry(a)
+	}
 	l.machines.HandleApplied(a.Applied)
 	l.switched = l.switched || a.Output.Switched
 	if a.Own {

@@ -109,7 +109,11 @@ func (s *sinkWorker) runOp(ctx context.Context, op leader.Op, batch *outBatch) s
 	case leader.OpOpen:
 		s.openSink(ctx, op.From, &r)
 	case leader.OpSend:
+		began := time.Now()
 		r.offset, r.err = s.sink.Send(ctx, op.Slot, batch.records, op.Through)
+		if r.err == nil && s.cfg.Spans != nil {
+			s.traceDelivery(op.Records, batch.records, began)
+		}
 	case leader.OpCheck:
 		r.twin, r.err = s.sink.(connectors.ProgressKeeper).Check(ctx)
 	case leader.OpRepair:

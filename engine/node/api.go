@@ -67,7 +67,7 @@ func (n *Node) ReadPage(ctx context.Context, q connectors.PageQuestion) (connect
 
 // Submit implements [connectors.Cluster].
 func (n *Node) Submit(ctx context.Context, e operators.Event, answer bool) (connectors.Reply, error) {
-	return n.requests.SubmitEvent(ctx, e, answer)
+	return n.requests.SubmitTraced(ctx, e, answer)
 }
 
 // FindDecision implements [connectors.Cluster].

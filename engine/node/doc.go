@@ -61,7 +61,7 @@
 //	archiver     Archiver.Run
 //	feed         Relay.Run
 //	monitor      Alarms.LogChanges, Activity.Run, Resources.Run; Environment.Run, from the start
-//	node         runPeerChecks, and Run of the index of lists
+//	node         runPeerChecks, Run of the index of lists, and Run of the exporter of spans
 //
 // A replica calls back into the parts on its own goroutines. supervision.Opener lists those callbacks.
 //

@@ -143,6 +143,7 @@ func Open(cfg Config) (*Node, error) {
 	n.environment.Refresh() // it needs the port, and must log nothing before the reason of a failed start
 	close(n.opened)
 	cfg.Metrics.Watch("node", n.reporter.EmitMetrics)
+	cfg.Metrics.Watch("spans", cfg.Spans.EmitMetrics)
 	return n, nil
 }
 

@@ -78,6 +78,7 @@ func (n *Node) Run(ctx context.Context) error {
 	})
 	readers.Go(func() { n.switcher.Run(inputCtx) })
 	stopArchiver := n.startArchiver(groupCtx, reportExit)
+	stopExporter := n.startExporter(ctx)
 	end := make(chan error, 1)
 	go func() {
 		select {
@@ -91,6 +92,7 @@ func (n *Node) Run(ctx context.Context) error {
 		stopArchiver()
 		stopGroups()
 		groups.Wait()
+		stopExporter()
 		end <- errors.Join(append(faults, n.transport.Close(), n.dir.Close())...)
 	}()
 	select {
@@ -117,6 +119,19 @@ func (n *Node) startArchiver(ctx context.Context, reportExit func(error)) (stop 
 			reportExit(err)
 		}
 	})
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+// startExporter exports spans until stop is called, so that those of the groups' last deliveries are included.
+func (n *Node) startExporter(ctx context.Context) (stop func()) {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	var running sync.WaitGroup
+	if n.cfg.Spans != nil {
+		running.Go(func() { n.cfg.Spans.Run(ctx) })
+	}
 	return func() {
 		cancel()
 		running.Wait()

@@ -20,6 +20,7 @@ import (
 	"anabranch.dev/engine/node"
 	"anabranch.dev/engine/peer"
 	"anabranch.dev/internal/lib/metrics"
+	"anabranch.dev/internal/lib/spans"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/pebblestate"
 	"anabranch.dev/topology"
@@ -58,6 +59,8 @@ type Config struct {
 	Registry *registry.Config
 	// Archive is nil if there is none.
 	Archive *ArchiveConfig
+	// Tracing is nil if no spans are exported.
+	Tracing *spans.Config
 
 	Peer      string       // host:port, default a free port on loopback
 	Listener  net.Listener // used instead of listening on Peer
@@ -123,6 +126,12 @@ func Open(cfg Config) (*Node, error) {
 	// Only a node that runs has an archive, so the commands that edit a stopped one need no credentials.
 	if parts.Archive, err = cfg.Archive.openForNode(parts.Cluster, cfg.Key); err != nil {
 		return nil, err
+	}
+	if cfg.Tracing != nil {
+		origin := spans.Origin{Cluster: parts.Cluster, Node: parts.ID, Version: parts.Version}
+		if parts.Spans, err = spans.New(*cfg.Tracing, origin, parts.Log); err != nil {
+			return nil, err
+		}
 	}
 	if n.Node, err = node.Open(parts); err != nil {
 		return nil, fmt.Errorf("node %s: %w", n.ID, err)

@@ -44,6 +44,7 @@ func (c *Config) checkCombinations(f *Faults) {
 	c.checkSchemaRegistry(f)
 	c.checkTopics(f)
 	c.checkArchive(f)
+	c.checkTracing(f)
 	if c.Cluster.Groups > c.Cluster.Shards {
 		f.addFault(c.nearestOrigin("cluster.groups"), "cluster.groups: %d groups can't share %d shards; "+
 			"each group needs at least one shard", c.Cluster.Groups, c.Cluster.Shards)
@@ -98,6 +99,12 @@ func (c *Config) checkSchemaRegistry(f *Faults) {
 	isPlain := func(url string) bool { return strings.HasPrefix(strings.ToLower(url), "http:") }
 	if c.hasSection("schema_registry.tls") && slices.ContainsFunc(r.URLs, isPlain) {
 		f.addFault(at, "schema_registry.tls is not used by a URL that begins with http://")
+	}
+}
+
+func (c *Config) checkTracing(f *Faults) {
+	if t := c.Tracing; t.CAFile != "" && strings.HasPrefix(strings.ToLower(t.Endpoint), "http:") {
+		f.addFault(c.nearestOrigin("tracing.ca_file"), "tracing.ca_file is not used by an endpoint that begins with http://")
 	}
 }
 

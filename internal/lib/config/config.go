@@ -19,6 +19,7 @@ type Config struct {
 	Privacy Privacy
 	Peer    Peer
 	Archive Archive
+	Tracing Tracing
 	Limits  Limits
 	Log     Log
 
@@ -113,6 +114,12 @@ type Privacy struct {
 // Peer configures the traffic between nodes.
 type Peer struct {
 	TLS *Files // nil: plain text
+}
+
+// Tracing configures the export of spans.
+type Tracing struct {
+	Endpoint          string // "": no spans are exported
+	TokenFile, CAFile string
 }
 
 // Limits of this node.

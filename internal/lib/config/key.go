@@ -31,7 +31,8 @@ const (
 // The comment above a key is its meaning in the manual, which 'go generate ./docs' writes.
 func (c *Config) allKeys(p *optionalSections, topics map[string]string) []key {
 	return slices.Concat(c.bindClusterKeys(), c.bindKafkaKeys(p), c.bindRegistryKeys(), c.bindTopicKeys(topics),
-		c.bindAPIKeys(p), bindOIDCKeys(&p.oidc), c.bindSecurityKeys(p), bindArchiveKeys(&c.Archive), c.bindProcessKeys())
+		c.bindAPIKeys(p), bindOIDCKeys(&p.oidc), c.bindSecurityKeys(p), bindArchiveKeys(&c.Archive),
+		bindTracingKeys(&c.Tracing), c.bindProcessKeys())
 }
 
 func (c *Config) bindClusterKeys() []key {
@@ -280,6 +281,18 @@ func bindArchiveKeys(a *Archive) []key {
 		{"archive.s3.server_side_encryption", textVar(&a.S3.Encryption, "", oneOf("AES256", "aws:kms")), false},
 		// The id, alias or ARN of the key for `aws:kms`. Without it, Amazon S3 uses its managed key `aws/s3`.
 		{"archive.s3.kms_key_id", textVar(&a.S3.KMSKeyID, "", nil), false},
+	}
+}
+
+func bindTracingKeys(t *Tracing) []key {
+	return []key{
+		// The OTLP/HTTP URL of an OpenTelemetry collector, such as `http://collector:4318`. A URL without a path gets
+		// `/v1/traces`. If unset, no spans are exported. See docs/operate/tracing.md.
+		{"tracing.endpoint", textVar(&t.Endpoint, "", checkURL), true},
+		// A file with a bearer token for the collector, read for each request.
+		{"tracing.token_file", textVar(&t.TokenFile, "", nil), false},
+		// The CAs that sign the collector's certificate, instead of the system's. The file is read at start.
+		{"tracing.ca_file", textVar(&t.CAFile, "", nil), false},
 	}
 }
 

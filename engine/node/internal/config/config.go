@@ -14,6 +14,7 @@ import (
 	"anabranch.dev/engine/raftlog"
 	"anabranch.dev/internal/lib/faultdisk"
 	"anabranch.dev/internal/lib/metrics"
+	"anabranch.dev/internal/lib/spans"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -121,6 +122,7 @@ type Config struct {
 
 	Log     *slog.Logger      // default: slog.Default()
 	Metrics *metrics.Registry // default: a new one
+	Spans   *spans.Exporter   // is run by the node. Default: no spans are exported
 
 	// Progress is told how far the opening of a replica has come, since the node can't be asked before it is open. May be nil.
 	Progress func(reason string)

@@ -111,7 +111,7 @@ func (o *Opener) groupConfig(s *replica.Slot) group.Config {
 		Remains: s.CheckErasedRemains, Wall: cfg.WallClock, MayServe: func(ctx context.Context) error { return o.balancer.CheckClockBeforeLeading(ctx, id) },
 		Fetch:    func(leadership uint64, actions []leader.Action) { o.poller.EnqueueActions(id, leadership, actions) },
 		SendLane: o.lanes.SendMessages, SendLaneAck: o.lanes.SendAck,
-		Stalled: o.reportStall, Log: cfg.Log, Metrics: cfg.Metrics.Group(id), Disk: cfg.Disk,
+		Stalled: o.reportStall, Log: cfg.Log, Metrics: cfg.Metrics.Group(id), Spans: cfg.Spans, Disk: cfg.Disk,
 	}
 }
 

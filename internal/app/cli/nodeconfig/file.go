@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/internal/app/cli/ui"
 	"anabranch.dev/internal/lib/config"
+	"anabranch.dev/internal/lib/spans"
 	"anabranch.dev/topology"
 )
 
@@ -91,6 +92,9 @@ func (f *File) NodeConfig(dir *assembly.DataDir, httpAddr string, log *slog.Logg
 	}
 	cfg.Registry = f.RegistryConfig()
 	cfg.Archive = f.ArchiveConfig()
+	if t := c.Tracing; t.Endpoint != "" {
+		cfg.Tracing = &spans.Config{Endpoint: t.Endpoint, TokenFile: t.TokenFile, CAFile: t.CAFile}
+	}
 	cfg.TLSFiles, cfg.MemoryLimit = f.listTLSFiles(), assembly.MemoryLimit
 	f.blueprint.Complete(&cfg, f.Plan)
 	return cfg
@@ -108,6 +112,7 @@ func (f *File) listTLSFiles() (list []node.TLSFiles) {
 	add("kafka.tls", f.Settings.Kafka.TLS)
 	add("schema_registry.tls", &f.Settings.SchemaRegistry.TLS)
 	add("archive.s3", &config.Files{CA: f.Settings.Archive.S3.CAFile})
+	add("tracing", &config.Files{CA: f.Settings.Tracing.CAFile})
 	if oidc := f.Settings.HTTP.OIDC; oidc != nil {
 		add("http.oidc", &config.Files{CA: oidc.CAFile})
 	}

@@ -95,6 +95,9 @@ func checkSecrets(c *config.Config) error {
 		files = append(files, secret{"schema_registry.password_file", r.PasswordFile}, secret{"schema_registry.token_file", r.TokenFile},
 			secret{"schema_registry.tls.key_file", r.TLS.Key})
 	}
+	if t := c.Tracing; t.TokenFile != "" {
+		files = append(files, secret{"tracing.token_file", t.TokenFile})
+	}
 	for _, s := range files {
 		// A missing file is reported by the code that reads it.
 		if err := secretfile.Check(s.file); err != nil && !errors.Is(err, fs.ErrNotExist) {
