@@ -28,6 +28,7 @@ func openTracedShop(t *testing.T, nodes, groups int, endpoint string) *tracedSho
 	s := &tracedShop{}
 	s.Shop = openShop(t, nodes, func(cfg *assembly.Config) {
 		cfg.Groups, s.broker = groups, cfg.Kafka
+		cfg.Lateness = 100 * time.Millisecond // so that a timer is due soon
 		if endpoint != "" {
 			cfg.Tracing = &spans.Config{Endpoint: endpoint}
 		}
