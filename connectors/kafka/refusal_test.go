@@ -20,8 +20,8 @@ func TestRefusalNamesTopicAndRemedy(t *testing.T) {
 			cause, remedy string
 			tooLarge      bool
 		}{
-			{kerr.MessageTooLarge, "rejects a record of 6 bytes", "raise max.message.bytes", true},
-			{kerr.RecordListTooLarge, "rejects a record of 6 bytes", "raise segment.bytes", true},
+			{kerr.MessageTooLarge, "rejects a record of 18 bytes", "raise max.message.bytes", true},
+			{kerr.RecordListTooLarge, "rejects a record of 18 bytes", "raise segment.bytes", true},
 			{kerr.TopicAuthorizationFailed, "no right to Write", "grant the ACL", false},
 			{kerr.InvalidRecord, "INVALID_RECORD", "change the Kafka setting", false},
 			{kerr.InvalidTimestamp, "INVALID_TIMESTAMP", "change the Kafka setting", false},

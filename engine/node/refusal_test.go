@@ -93,7 +93,7 @@ func testDeliveryHeals(t *testing.T, broker string, denyIDs, denyTopic denial) {
 	long := strings.Repeat("c", 100)
 	r.outcome("large", long, 0)
 	r.outcome("behind", "a", 0)
-	r.awaitRefusal("topic t.totals rejects a record of 202 bytes", "raise max.message.bytes of topic t.totals")
+	r.awaitRefusal("topic t.totals rejects a record of 214 bytes", "raise max.message.bytes of topic t.totals")
 	limitBatches(t, broker, "1048588")
 	r.awaitAlarm("", true)
 	consume(t, broker, "t.totals", 2+many+2)
