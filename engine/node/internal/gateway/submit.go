@@ -41,7 +41,9 @@ func (rq *Requests) SubmitEvent(ctx context.Context, e operators.Event, answer b
 func (rq *Requests) fitToLevel(ctx context.Context, e *operators.Event) error {
 	level, input, check := rq.replicas.HighestLevel(), rq.cfg.Plan.Input(e.Type), new(state.LevelCheck)
 	losesState := level < feature.TraceStates && tracecontext.State(e.Trace) != ""
-	if losesState || e.Payload.Value != nil && (input != nil && input.Since > level || check.FindLostField(e.Payload.Value, uint8(level)) != "") {
+	needsLevel := e.Payload.Value != nil &&
+		(input != nil && input.Since > level || check.FindLostField(e.Payload.Value, uint8(level)) != "")
+	if losesState || needsLevel {
 		if err := rq.router.AwaitFoundingLevel(ctx); err != nil {
 			return err
 		}
