@@ -62,11 +62,14 @@ func (d *asyncDocument) addTopic(t topology.Topic, name string) {
 		channel["bindings"] = object{"kafka": object{"topicConfiguration": object{"cleanup.policy": []string{"compact"}}, "bindingVersion": "0.5.0"}}
 	}
 	d.channels[t.Alias] = channel
-	action := "send"
+	action, summary := "send", "The cluster writes the topic "+t.Alias
+	tag := object{"name": "outputs", "description": "Topics that the cluster writes, and your applications consume."}
 	if t.Input {
-		action = "receive"
+		action, summary = "receive", "The cluster reads the topic "+t.Alias
+		tag = object{"name": "inputs", "description": "Topics that your systems write, and the cluster consumes."}
 	}
-	d.operations[action+"."+t.Alias] = object{"action": action, "channel": newReference("channels", t.Alias)}
+	d.operations[action+"."+t.Alias] = object{"action": action, "channel": newReference("channels", t.Alias),
+		"summary": summary, "tags": []object{tag}}
 }
 
 // addEvent adds an event type to its topic.

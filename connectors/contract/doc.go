@@ -7,5 +7,5 @@
 // same bytes.
 //
 // Start at [Inputs] and [Outputs]. schema.go walks a type's fields; input.go and output.go add
-// what wire checks and writes.
+// what wire checks and writes. comments.go adds descriptions and known values.
 package contract

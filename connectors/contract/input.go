@@ -35,7 +35,8 @@ func Inputs(p *topology.Plan) ([]Event, error) {
 }
 
 func describeInput(shape *wire.Shape) *huma.Schema {
-	return addInputEnvelope(buildSchema(shape.New(), inputRules{shape.Root}), shape.Type)
+	payload := shape.New()
+	return addInputEnvelope(describeEvent(buildSchema(payload, inputRules{shape.Root}), payload), shape.Type)
 }
 
 // describeTagBatch describes a reader's batch as it is sent. Its Go type cannot, as it holds the

@@ -25,7 +25,7 @@ type Event struct {
 func Outputs(p *topology.Plan) []Event {
 	var list []Event
 	for _, s := range p.Sinks {
-		o := OutputSchema(s.Port.New())
+		o := describeEvent(OutputSchema(s.Port.New()), s.Port.New())
 		addField(o, "cause", causeSchema())
 		list = append(list, Event{Type: s.Port.Name, Topic: s.Topic, Schema: addOutputEnvelope(o, s.Port.Name)})
 	}
@@ -37,28 +37,32 @@ func Outputs(p *topology.Plan) []Event {
 func addOutputEnvelope(o *huma.Schema, eventType string) *huma.Schema {
 	addField(o, "id", &huma.Schema{Type: huma.TypeString, Description: "decision id: the same on every replica and after every retry"})
 	addField(o, "source", &huma.Schema{Type: huma.TypeString, Pattern: "^anabranch/", Description: "anabranch/<cluster>"})
-	addField(o, "type", &huma.Schema{Type: huma.TypeString, Enum: []any{eventType}})
+	addField(o, "type", &huma.Schema{Type: huma.TypeString, Enum: []any{eventType}, Description: "the record's type"})
 	addField(o, "time", &huma.Schema{Type: huma.TypeString, Format: "date-time", Description: "log time"})
-	addField(o, "key", &huma.Schema{Type: huma.TypeString})
+	addField(o, "key", newString("the record's Kafka key"))
 	addField(o, "number", &huma.Schema{Type: huma.TypeInteger, Format: "int64", Minimum: new(0.0),
 		Description: "sequence number per key; starts at 1 and has no gaps"})
 	return o
 }
 
+func newString(doc string) *huma.Schema {
+	return &huma.Schema{Type: huma.TypeString, Description: doc}
+}
+
 // positionSchema is a cause in a topic, sourceSchema one that came by the API.
 func positionSchema() *huma.Schema {
 	o := newObject()
-	addField(o, "topic", &huma.Schema{Type: huma.TypeString})
-	addField(o, "partition", &huma.Schema{Type: huma.TypeInteger})
-	addField(o, "offset", &huma.Schema{Type: huma.TypeInteger, Format: "int64"})
-	addField(o, "id", &huma.Schema{Type: huma.TypeString})
+	addField(o, "topic", newString("the event's topic"))
+	addField(o, "partition", &huma.Schema{Type: huma.TypeInteger, Description: "the event's partition"})
+	addField(o, "offset", &huma.Schema{Type: huma.TypeInteger, Format: "int64", Description: "the event's offset"})
+	addField(o, "id", newString("the event's id"))
 	return o
 }
 
 func sourceSchema() *huma.Schema {
 	o := newObject()
-	addField(o, "source", &huma.Schema{Type: huma.TypeString})
-	addField(o, "id", &huma.Schema{Type: huma.TypeString})
+	addField(o, "source", newString("the system that sent the event"))
+	addField(o, "id", newString("the event's id"))
 	return o
 }
 
@@ -75,21 +79,22 @@ func deadLetterRecordSchema() *huma.Schema {
 		addField(o, name, &huma.Schema{Type: huma.TypeString, Description: doc})
 	}
 	position := positionSchema()
-	for _, name := range []string{"topic_id", "source"} {
-		addField(position, name, &huma.Schema{Type: huma.TypeString})
-	}
-	origin := &huma.Schema{AnyOf: []*huma.Schema{position, sourceSchema()}}
+	addField(position, "topic_id", newString("Kafka's id of the topic"))
+	addField(position, "source", newString("the system that sent the event"))
+	origin := &huma.Schema{AnyOf: []*huma.Schema{position, sourceSchema()}, Description: "where the event came from"}
 	for _, one := range origin.AnyOf {
-		addField(one, "index", &huma.Schema{Type: huma.TypeInteger, Format: "int64"})
-		addField(one, "time", &huma.Schema{Type: huma.TypeString, Format: "date-time", Nullable: true})
+		addField(one, "index", &huma.Schema{Type: huma.TypeInteger, Format: "int64", Description: "the event's log index"})
+		addField(one, "time", &huma.Schema{Type: huma.TypeString, Format: "date-time", Nullable: true,
+			Description: "when the event happened"})
 	}
 	addField(o, "origin", origin)
 	addField(o, "hash", outputRules{}.describeBytes(nil, ""))
 	addField(o, "fields", &huma.Schema{Type: huma.TypeObject, Description: "the fields of the event that may be disclosed",
 		AdditionalProperties: &huma.Schema{Type: huma.TypeString}})
 	versions := newObject()
-	addField(versions, "wire", &huma.Schema{Type: huma.TypeInteger})
-	addField(versions, "program", &huma.Schema{Type: huma.TypeString})
+	versions.Description = "the versions of the node that wrote this record"
+	addField(versions, "wire", &huma.Schema{Type: huma.TypeInteger, Description: "version of the decoding rules"})
+	addField(versions, "program", newString("version of the program"))
 	addField(o, "versions", versions)
 	return o
 }

@@ -2,6 +2,7 @@ package contract
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -18,7 +19,9 @@ func buildSchema(v state.Visitable, rules fieldRules) *huma.Schema {
 	w := &walker{rules: rules, usual: map[*huma.Schema][]string{}}
 	w.pushObject()
 	v.Visit(w)
-	return w.popSchema()
+	s := w.popSchema()
+	DescribeFields(s, reflect.TypeOf(v))
+	return s
 }
 
 // fieldRules describes each kind of field, as input or as output. path names the enclosing fields.

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"net/http"
 	"net/http/pprof"
+	"reflect"
+	"slices"
 	"strings"
 	"time"
 
@@ -105,14 +107,28 @@ func New(cfg Config) (http.Handler, error) {
 
 // OpenAPI is the OpenAPI document of the operations for a plan, on a server with these features.
 func OpenAPI(plan *topology.Plan, version string, features ...Feature) ([]byte, error) {
-	if err := checkFeatures(features); err != nil {
-		return nil, err
-	}
-	router, err := buildRouter(http.NewServeMux(), access.Authenticator{}, Config{Plan: plan, Version: version, Features: features})
+	router, err := buildIdleRouter(Config{Plan: plan, Version: version, Features: features})
 	if err != nil {
 		return nil, err
 	}
 	return contract.MarshalDocument(router.Document())
+}
+
+// ListBodyTypes returns the Go types that [OpenAPI] describes, except those of events.
+func ListBodyTypes(plan *topology.Plan, features ...Feature) ([]reflect.Type, error) {
+	router, err := buildIdleRouter(Config{Plan: plan, Features: features})
+	if err != nil {
+		return nil, err
+	}
+	return router.Schemas.ListTypes(), nil
+}
+
+// buildIdleRouter returns a router that has no cluster, and so can only describe its operations.
+func buildIdleRouter(cfg Config) (*route.Router, error) {
+	if err := checkFeatures(cfg.Features); err != nil {
+		return nil, err
+	}
+	return buildRouter(http.NewServeMux(), access.Authenticator{}, cfg)
 }
 
 // buildRouter adds all operations to mux. It fails on a route without a rule, and on a faulty list or lookup.
@@ -122,6 +138,7 @@ func buildRouter(mux *http.ServeMux, callers access.Authenticator, cfg Config) (
 	plan, cluster, domain := cfg.Plan, cfg.Cluster, findDomain(cfg.Features)
 	title, description, liveExample := introducePlan(plan, domain)
 	r := route.NewRouter(mux, route.Config{Plan: plan, Title: title, Description: description, Version: cfg.Version, Codes: domain.Codes,
+		Tags:    slices.Concat(commonTags, domain.Tags),
 		Callers: callers, Audited: cfg.Audit != nil, MaxBodyBytes: cfg.MaxBodyBytes, Timeout: cfg.Timeout, CountUnknownParameter: cfg.CountUnknownParameter})
 
 	stages := backend.NewStages(plan, cluster)
@@ -152,6 +169,7 @@ func buildRouter(mux *http.ServeMux, callers access.Authenticator, cfg Config) (
 	// Lists and lookups come last: they take their rules from the features, and must not collide with any other route.
 	listErr := (&listAPI{Parts: parts, policy: policy}).addRoutes(r, plan, domain)
 	lookupErr := (&lookupAPI{parts}).addRoutes(r, plan, domain)
+	r.CompleteDocument()
 	return r, errors.Join(listErr, lookupErr, r.Err())
 }
 

@@ -24,7 +24,8 @@ type Feature struct {
 }
 
 // Domain is what the API must be told about a family of operators, such as those of retail, to give a
-// restricted token any of their events, records and answers. Only Codes, Forecast and LiveExample are optional.
+// restricted token any of their events, records and answers. Only Codes, Tags, Forecast and LiveExample
+// are optional.
 type Domain struct {
 	// Declares tells the family's types from a user's, whose ports may have the same names. A feature's
 	// rule for a lookup or a list holds only if the answer or the item is of such a type.
@@ -33,6 +34,8 @@ type Domain struct {
 	NewPolicy func(plan *topology.Plan, stages *backend.Stages) access.Policy
 	// Codes are the features' problem codes, by status, in the order of the OpenAPI document.
 	Codes map[int][]string
+	// Tags group the features' operations in the OpenAPI document.
+	Tags []route.Tag
 	// Forecast is called with an event and its variants just before /v1/events submits them. It must return by the
 	// deadline, which is earlier than that of ctx.
 	Forecast func(ctx context.Context, stages *backend.Stages, events []operators.Event, deadline time.Time) Forecast

@@ -10,7 +10,6 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
@@ -86,7 +85,7 @@ func (a *listAPI) addRoutes(r *route.Router, plan *topology.Plan, domain *Domain
 			rule = access.AllRightsOnly
 		}
 		route.Add(r, route.Route{Pattern: "GET " + path, Rule: rule,
-			ID: "list-" + l.Name, Summary: l.Help, Parameters: describeFilters(&l), Response: describePage(&l)},
+			ID: "list-" + l.Name, Summary: l.Help, Parameters: describeFilters(&l), Response: describePage(r.Schemas, &l)},
 			func(ctx context.Context, in *pageInput) (*route.RawResponse, error) {
 				return a.answerPage(ctx, &l, rule.Scope, in)
 			})
@@ -109,13 +108,13 @@ func describeFilters(l *operators.List) (parameters []*huma.Param) {
 	return parameters
 }
 
-func describePage(l *operators.List) *huma.Schema {
+func describePage(schemas *route.Schemas, l *operators.List) *huma.Schema {
 	order := "the newest first"
 	if l.ByID {
 		order = "sorted by id"
 	}
 	return &huma.Schema{Type: huma.TypeObject, Required: []string{"items"}, AdditionalProperties: false, Properties: map[string]*huma.Schema{
-		"items": {Type: huma.TypeArray, Items: contract.OutputSchema(l.NewItem()), Description: order},
+		"items": {Type: huma.TypeArray, Items: schemas.DescribeOutput(l.NewItem()), Description: order},
 		"next":  {Type: huma.TypeString, Description: "cursor to pass as after; absent on the last page"},
 		"since": {Type: huma.TypeString, Format: "date-time",
 			Description: "items before this time are omitted, because limits.index_memory is exhausted; " +

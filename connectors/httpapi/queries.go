@@ -49,7 +49,7 @@ func addQueryRoute(r *route.Router, answers *backend.Answers, q *operators.Query
 	fields := slices.Sorted(maps.Keys(contract.OutputSchema(q.NewQuestion()).Properties))
 	known := "the query's fields: " + cmp.Or(strings.Join(fields, ", "), "none")
 	route.Add(r, route.Route{Pattern: "GET /v1/queries/" + name + "/{key}", Rule: access.AllRightsOnly,
-		ID: "query/" + name, Summary: "Query " + q.Name + " of stage " + q.Stage + "; " + known, Response: contract.OutputSchema(q.NewAnswer())},
+		ID: "query/" + name, Summary: "Query " + q.Name + " of stage " + q.Stage + "; " + known, Response: r.Schemas.DescribeOutput(q.NewAnswer())},
 		func(ctx context.Context, in *questionInput) (*route.RawResponse, error) {
 			question := q.NewQuestion()
 			if err := readQuestion([]byte(cmp.Or(in.Question, "{}")), fields, question); err != nil {

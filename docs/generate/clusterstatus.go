@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/clusterapi"
 )
 
@@ -60,7 +61,7 @@ func (p *statusPage) formatSection(t reflect.Type) (string, error) {
 	for i := range t.NumField() {
 		f := t.Field(i)
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		field := parseStatusField(p.comments[formatCommentKey(t, f.Name)])
+		field := parseStatusField(p.comments[contract.CommentKey(t, f.Name)])
 		meaning := strings.TrimSuffix(cmp.Or(field.meaning, capitaliseSentence(f.Tag.Get("doc"))), ".")
 		if meaning == "" {
 			return "", fmt.Errorf("field %s of %s has neither a comment nor a tag doc", f.Name, t)

@@ -4,19 +4,13 @@ import (
 	"cmp"
 	"go/ast"
 	"go/token"
-	"reflect"
 	"strings"
 
 	"anabranch.dev/connectors/wire"
 )
 
-// comments holds the comments of structs and their fields, by the keys of formatCommentKey.
+// comments holds the comments of structs and their fields, by their [contract.CommentKey].
 type comments map[string]string
-
-// formatCommentKey returns the key of a field's comment, or that of the struct's own if field is empty.
-func formatCommentKey(t reflect.Type, field string) string {
-	return t.PkgPath() + "." + t.Name() + "." + field
-}
 
 // readComments parses the packages of the event types and of the structs within them.
 func readComments(root string, shapes []wire.Shape) (comments, error) {

@@ -3,6 +3,8 @@
 // Schema of every event, in and out. It also writes the pages of docs/reference
 // that the code knows: see renderers, and those that forward old paths.
 //
+// With the argument "comments", it writes only the descriptions that connectors/contract embeds.
+//
 // Run it with 'go generate ./docs' after a type, an operation or a field's tag or
 // comment has changed, or a heading to which a generated page links. A test fails
 // until that is done.
@@ -14,6 +16,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"anabranch.dev/connectors/contract"
@@ -29,7 +32,13 @@ const contractVersion = "1"
 const schemaFolder = "schemas"
 
 func main() {
-	if err := writeDocuments("..", "."); err != nil {
+	var err error
+	if slices.Equal(os.Args[1:], []string{"comments"}) {
+		err = writeContractComments("..")
+	} else {
+		err = writeDocuments("..", ".")
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "generate:", err)
 		os.Exit(1)
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -158,7 +159,7 @@ func (p *policiesPage) writeTable(object *wire.Field, defaults reflect.Value) {
 
 // findComment returns the comment of a field, or of the struct itself, without its last full stop.
 func (p *policiesPage) findComment(owner reflect.Type, field string) string {
-	text := strings.TrimSuffix(p.comments[formatCommentKey(owner, field)], ".")
+	text := strings.TrimSuffix(p.comments[contract.CommentKey(owner, field)], ".")
 	if text == "" {
 		p.faults = append(p.faults, fmt.Errorf("%s has no comment", strings.TrimSuffix(owner.String()+"."+field, ".")))
 	}

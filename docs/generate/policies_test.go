@@ -9,6 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -59,8 +60,8 @@ func TestPoliciesPageHasKnownRows(t *testing.T) {
 
 func TestPoliciesPageNamesMissingComments(t *testing.T) {
 	document, found := readPolicyDocument(t)
-	delete(found, formatCommentKey(reflect.TypeFor[event.TimeOut](), "After"))
-	delete(found, formatCommentKey(reflect.TypeFor[event.TraitsPolicy](), ""))
+	delete(found, contract.CommentKey(reflect.TypeFor[event.TimeOut](), "After"))
+	delete(found, contract.CommentKey(reflect.TypeFor[event.TraitsPolicy](), ""))
 	_, err := formatPolicies(document, found)
 	const want = "event.TimeOut.After has no comment\nevent.TraitsPolicy has no comment"
 	if err == nil || err.Error() != want {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/wire"
 )
 
@@ -79,7 +80,7 @@ func (p *topicPage) formatGroup(group []*eventType) string {
 	if e.root == nil {
 		return formatSchemaLinks(group)
 	}
-	comment := p.comments[formatCommentKey(e.root.Type, "")]
+	comment := p.comments[contract.CommentKey(e.root.Type, "")]
 	if comment == "" {
 		p.faults = append(p.faults, fmt.Errorf("%s has no description: add a comment to %s", e.name, e.root.Type))
 	}
@@ -163,7 +164,7 @@ func (p *topicPage) listGroupRows(group []*eventType) []fieldRow {
 
 func (p *topicPage) listRows(e *eventType) (rows []fieldRow) {
 	walkFields([]*wire.Field{e.root}, "", func(f *wire.Field, name string) bool {
-		row := fieldRow{name: name, meaning: p.comments[formatCommentKey(f.Owner, f.GoName)]}
+		row := fieldRow{name: name, meaning: p.comments[contract.CommentKey(f.Owner, f.GoName)]}
 		if row.meaning == "" {
 			p.faults = append(p.faults,
 				fmt.Errorf("%s: field %s has no description: add a comment to %s.%s", e.name, name, f.Owner, f.GoName))

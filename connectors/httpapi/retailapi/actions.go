@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
@@ -30,7 +29,7 @@ func addActionRoutes(r *route.Router, parts backend.Parts) {
 	a := newCustomerAPI(parts)
 	route.Add(r, route.Route{Pattern: "POST /v1/actions", Rule: access.Allow(access.ScopeNone, access.RoleCustomers), ReadsOnly: true,
 		ID: "next-actions", Summary: "Rank a customer's next best actions, with the reasons against each; nobody is notified",
-		Request: r.Schemas.DescribeType(reflect.TypeFor[actionsBody]()), Response: r.Schemas.RegisterSchema("Actions", contract.OutputSchema(&Actions{}))}, a.postActions)
+		Request: r.Schemas.DescribeType(reflect.TypeFor[actionsBody]()), Response: r.Schemas.RegisterSchema("Actions", r.Schemas.DescribeOutput(&Actions{}))}, a.postActions)
 }
 
 // Actions is the response of /v1/actions: the next best actions for a customer, best first,

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
@@ -27,7 +26,7 @@ func addAvailabilityRoutes(r *route.Router, parts backend.Parts) {
 	route.Add(r, route.Route{Pattern: "GET /v1/availability", Rule: access.Allow(access.ScopeAny, access.RoleStock).ForBrands(access.ScopeOwn),
 		ID: "get-availability", Summary: "Get the available-to-promise quantities of up to 100 SKUs in a location " +
 			"group, or at up to 100 locations",
-		Response: r.Schemas.RegisterSchema("Availability", contract.OutputSchema(new(inventory.AvailabilityList)))}, a.getAvailability)
+		Response: r.Schemas.RegisterSchema("Availability", r.Schemas.DescribeOutput(new(inventory.AvailabilityList)))}, a.getAvailability)
 }
 
 type availabilityInput struct {

@@ -5,7 +5,6 @@ import (
 	"net/http"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
@@ -32,7 +31,7 @@ func addCouponRoutes(r *route.Router, parts backend.Parts) {
 		Request: r.Schemas.DescribeEvent("coupon.redeemed"), Response: r.Schemas.DescribeAnswer(q, "Redemption")}, a.redeemCoupon)
 	route.Add(r, route.Route{Pattern: "POST /v1/coupon-checks", Rule: access.Allow(access.ScopeAny, access.RoleOrders).OrJob(access.RoleGuide), ReadsOnly: true,
 		ID: "check-coupon", Summary: "Check whether a coupon code would be accepted, without redeeming it",
-		Request: r.Schemas.DescribeEvent("coupon.redeemed"), Response: r.Schemas.RegisterSchema("CouponCheck", contract.OutputSchema(new(coupon.Check)))}, a.checkCoupon)
+		Request: r.Schemas.DescribeEvent("coupon.redeemed"), Response: r.Schemas.RegisterSchema("CouponCheck", r.Schemas.DescribeOutput(new(coupon.Check)))}, a.checkCoupon)
 }
 
 var couponEntries = []accessEntry{

@@ -4,7 +4,6 @@ import (
 	"context"
 	"strings"
 
-	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/clusterapi"
@@ -37,7 +36,7 @@ func addCustomerRoutes(r *route.Router, parts backend.Parts) {
 	route.Add(r, route.Route{Pattern: "GET /v1/customers/{type}/{value}", Rule: rule,
 		ID: "get-customer", Summary: "Get a customer by any identifier: identity, customer value, " +
 			"activity and next best actions",
-		Response: r.Schemas.RegisterSchema("Customer", contract.OutputSchema(&Customer{}))}, a.getCustomer)
+		Response: r.Schemas.RegisterSchema("Customer", r.Schemas.DescribeOutput(&Customer{}))}, a.getCustomer)
 	a.addErasurePreview(r)
 	clusterapi.AddErasureRoutes(r, parts.Cluster)
 }

@@ -83,8 +83,11 @@ func addEPCISRoute[I, B any](r *route.Router, op route.Route, fn func(context.Co
 		delete(registered.Responses["200"].Headers, "Link")
 	} else {
 		delete(registered.Responses[strconv.Itoa(op.Status)].Headers, "Link")
+		// Without a name, generators would declare the same class once for each media type.
+		document := r.Schemas.RegisterSchema("EPCISBody", route.AnyObject())
+		document.Type = huma.TypeObject
 		registered.RequestBody.Content = map[string]*huma.MediaType{
-			"application/json": {Schema: route.AnyObject()}, "application/ld+json": {Schema: route.AnyObject()},
+			"application/json": {Schema: document}, "application/ld+json": {Schema: document},
 			"application/xml": {Schema: &huma.Schema{Type: huma.TypeString}}}
 	}
 }

@@ -57,6 +57,7 @@ func newDomain() *httpapi.Domain {
 		Declares:  isShipped,
 		NewPolicy: newAccessPolicy,
 		Forecast:  forecastEvent,
+		Tags:      operationTags,
 		Codes: map[int][]string{
 			http.StatusBadRequest:          {codeKeyMissing},
 			http.StatusNotFound:            {codeShared, codeStaff, codeErased},

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
@@ -28,7 +27,7 @@ func addQuoteRoutes(r *route.Router, parts backend.Parts) {
 	a := &quoteAPI{parts}
 	route.Add(r, route.Route{Pattern: "POST /v1/quotes", Rule: access.Allow(access.ScopeAny, access.RoleOrders).ForBrands(access.ScopeOwn), ReadsOnly: true,
 		ID: "quote-order", Summary: "Get the decision that an order would get now, without reserving stock",
-		Request: describeOrderBody(r.Schemas, parts.Plan), Response: r.Schemas.RegisterSchema("Quote", contract.OutputSchema(new(order.Quote)))}, a.quoteOrder)
+		Request: describeOrderBody(r.Schemas, parts.Plan), Response: r.Schemas.RegisterSchema("Quote", r.Schemas.DescribeOutput(new(order.Quote)))}, a.quoteOrder)
 }
 
 type quoteInput struct {

@@ -5,7 +5,6 @@ import (
 	"net/http"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
@@ -22,7 +21,7 @@ func addRecommendationRoutes(r *route.Router, parts backend.Parts) {
 	route.Add(r, route.Route{Pattern: "GET /v1/customers/{type}/{value}/recommendations", Rule: access.Allow(access.ScopeNone, access.RoleCustomers),
 		ID: "get-recommendations", Summary: "Recommend in-stock items for a customer, each with a reason; " +
 			"the request does not count as an offer",
-		Response: r.Schemas.RegisterSchema("Recommendations", contract.OutputSchema(&Recommendations{}))}, a.getRecommendations)
+		Response: r.Schemas.RegisterSchema("Recommendations", r.Schemas.DescribeOutput(&Recommendations{}))}, a.getRecommendations)
 }
 
 // Recommendations are the best items for a customer at a place.

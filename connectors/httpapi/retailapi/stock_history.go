@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"slices"
 
-	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
@@ -31,7 +30,7 @@ func addStockHistoryRoutes(r *route.Router, parts backend.Parts) {
 	route.Add(r, route.Route{Pattern: "GET /v1/stock/{sku}/history", Rule: allowOwn(access.RoleStock),
 		ID: "get-stock-history", Summary: "List an SKU's recent stock movements per inventory position, " +
 			"each with its cause, document and source",
-		Response: r.Schemas.RegisterSchema("StockHistory", contract.OutputSchema(new(journal.Statements)))}, a.getHistory)
+		Response: r.Schemas.RegisterSchema("StockHistory", r.Schemas.DescribeOutput(new(journal.Statements)))}, a.getHistory)
 }
 
 type stockHistoryInput struct {

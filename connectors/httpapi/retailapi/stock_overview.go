@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators/event"
@@ -17,7 +16,7 @@ func (a *stockAPI) addOverviewRoute(r *route.Router, rule access.Rule) {
 	route.Add(r, route.Route{Pattern: "GET /v1/stock/{sku}/overview", Rule: rule,
 		ID: "get-stock-overview", Summary: "Get an SKU's stock totals and a page of its stock pools, " +
 			"the highest available-to-promise quantity first",
-		Response: r.Schemas.RegisterSchema("StockOverview", contract.OutputSchema(new(StockOverview)))}, a.getOverview)
+		Response: r.Schemas.RegisterSchema("StockOverview", r.Schemas.DescribeOutput(new(StockOverview)))}, a.getOverview)
 }
 
 type stockOverviewInput struct {

@@ -50,6 +50,7 @@ func Add[I, O any](r *Router, route Route, handle func(context.Context, *I) (*O,
 		route.Rule = access.Rule{} // it admits nobody, and the caller still gets a description to complete
 	}
 	op := r.newOperation(route)
+	r.tagOperation(&op)
 	op.Middlewares = huma.Middlewares{func(ctx huma.Context, next func(huma.Context)) { r.gate.prepareRequest(&route, ctx, next) }}
 	op.Middlewares = append(op.Middlewares, r.screenBody)
 	isSwitched := op.Method == http.MethodGet && r.Switches.isSwitched(op.Path)

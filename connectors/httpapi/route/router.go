@@ -15,13 +15,15 @@ import (
 	"anabranch.dev/topology"
 )
 
-// Config of a [Router]. All fields but Codes, Callers, Audited and CountUnknownParameter are required.
+// Config of a [Router]. All fields but Codes, Tags, Callers, Audited and CountUnknownParameter are required.
 type Config struct {
 	Plan *topology.Plan
 	// Title, Description and Version introduce the OpenAPI document.
 	Title, Description, Version string
 	// Codes are the problem codes that features add, by status.
 	Codes map[int][]string
+	// Tags group the operations.
+	Tags []Tag
 	// Callers says who has sent a request. With the zero value, everybody has all rights.
 	Callers access.Authenticator
 	// Audited is set if handlers record reads of customers, for which they need their route.
@@ -42,6 +44,7 @@ type Router struct {
 	ProductNames ProductNames
 
 	plan     *topology.Plan
+	tags     []Tag
 	huma     huma.API
 	gate     *gate
 	lookups  map[string]Lookup      // by path
@@ -54,7 +57,9 @@ type Router struct {
 func NewRouter(mux *http.ServeMux, cfg Config) *Router {
 	api := humago.New(mux, newHumaConfig(&cfg))
 	return &Router{
-		Schemas: &Schemas{registry: api.OpenAPI().Components.Schemas, plan: cfg.Plan, featureCodes: cfg.Codes, answers: map[string]reflect.Type{}},
+		Schemas: &Schemas{registry: api.OpenAPI().Components.Schemas, plan: cfg.Plan, featureCodes: cfg.Codes,
+			answers: map[string]reflect.Type{}, outputs: map[reflect.Type]bool{}},
+		tags:    cfg.Tags,
 		plan:    cfg.Plan,
 		huma:    api,
 		gate:    &gate{cfg},

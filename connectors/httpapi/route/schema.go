@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/operators"
+	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
 
@@ -25,6 +26,7 @@ type Schemas struct {
 	plan         *topology.Plan
 	featureCodes map[int][]string        // by status
 	answers      map[string]reflect.Type // by the name of their schema
+	outputs      map[reflect.Type]bool   // all that DescribeOutput was given
 }
 
 // RegisterSchema registers a schema under a name and returns a reference to it.
@@ -35,6 +37,13 @@ func (s *Schemas) RegisterSchema(name string, schema *huma.Schema) *huma.Schema 
 
 // DescribeType returns a reference to the schema of a Go type, which has the type's name.
 func (s *Schemas) DescribeType(t reflect.Type) *huma.Schema { return s.registry.Schema(t, true, "") }
+
+// DescribeOutput returns the schema of a response that connectors/wire writes. Use it instead of
+// [contract.OutputSchema], so that docs/generate finds the type and copies its comments.
+func (s *Schemas) DescribeOutput(v state.Visitable) *huma.Schema {
+	s.outputs[reflect.TypeOf(v)] = true
+	return contract.OutputSchema(v)
+}
 
 func referTo(name string) *huma.Schema { return &huma.Schema{Ref: "#/components/schemas/" + name} }
 
@@ -47,7 +56,7 @@ func (s *Schemas) DescribeAnswer(q *operators.QueryPort, name string) *huma.Sche
 	if s.answers[name] == reflect.TypeOf(answer) { // comparing large schemas would take half of the API's start
 		return referTo(name)
 	}
-	schema := contract.OutputSchema(answer)
+	schema := s.DescribeOutput(answer)
 	if other := s.registry.Map()[name]; other != nil && !reflect.DeepEqual(other, schema) {
 		return schema
 	}
@@ -59,12 +68,22 @@ func (s *Schemas) DescribeAnswer(q *operators.QueryPort, name string) *huma.Sche
 func (s *Schemas) DescribeEvent(eventType string) *huma.Schema {
 	if in := s.plan.Input(eventType); in != nil {
 		if body := contract.RequestSchema(in); body != nil {
+			body.Title = nameEventClass(eventType)
 			return s.RegisterSchema(eventType, body)
 		} else if !access.IsShippedEvent(in.Port.New()) {
 			return contract.CustomRequestSchema(in)
 		}
 	}
 	return AnyObject()
+}
+
+// nameEventClass returns the title of an event's schema, or "" if it needs none. Generators name a class after
+// the title, or else after the schema, and would give the event staff and the response Staff the same name.
+func nameEventClass(eventType string) string {
+	if strings.Contains(eventType, ".") {
+		return ""
+	}
+	return eventType + " event"
 }
 
 // DescribeAnyEvent returns the schema of any input event of the plan, with type and id required.
@@ -75,7 +94,14 @@ func (s *Schemas) DescribeAnyEvent() *huma.Schema {
 		if contract.RequestSchema(in) == nil && access.IsShippedEvent(in.Port.New()) {
 			continue // internal to the API
 		}
-		union.AnyOf = append(union.AnyOf, &huma.Schema{AllOf: []*huma.Schema{s.DescribeEvent(in.Type), {Required: []string{"id", "type"}}}})
+		// Generators ignore a required field that is not also a property of the same schema.
+		envelope := &huma.Schema{Type: huma.TypeObject, Required: []string{"id", "type"},
+			Properties: map[string]*huma.Schema{
+				"id":   {Type: huma.TypeString},
+				"type": {Type: huma.TypeString, Enum: []any{in.Type}},
+			}}
+		union.AnyOf = append(union.AnyOf, &huma.Schema{Title: in.Type,
+			AllOf: []*huma.Schema{s.DescribeEvent(in.Type), envelope}})
 	}
 	return union
 }

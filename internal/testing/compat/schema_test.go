@@ -83,6 +83,7 @@ const (
 type (
 	operation struct {
 		OperationID string
+		Tags        []string
 		Parameters  []struct {
 			In, Name string
 			Required bool
@@ -101,6 +102,7 @@ type (
 		Format                      string
 		Default                     json.RawMessage
 		Enum                        []json.RawMessage
+		KnownValues                 []json.RawMessage `json:"x-extensible-enum"`
 		Required                    []string
 		Properties                  map[string]*schema
 		Items, AdditionalProperties *schema
@@ -127,6 +129,7 @@ type schemaList struct {
 func (l *schemaList) addOperation(route string, op operation) {
 	l.addf("%s", route)
 	l.addf("%s id = %s", route, op.OperationID)
+	l.addf("%s tag = %s", route, strings.Join(op.Tags, " "))
 	for _, p := range op.Parameters {
 		l.addSchema(route+" "+p.In+" "+p.Name, inbound, p.Schema)
 		if p.Required {
@@ -182,7 +185,7 @@ func (l *schemaList) addSchema(name string, dir direction, s *schema) {
 	}
 }
 
-// addValues gives each type and enum value a line of its own, so that others can join them.
+// addValues gives each type, enum value and known value a line of its own, so that others can join them.
 func (l *schemaList) addValues(name string, s *schema) {
 	switch kind := s.Type.(type) {
 	case string:
@@ -192,7 +195,7 @@ func (l *schemaList) addValues(name string, s *schema) {
 			l.addf("%s type %s", name, k)
 		}
 	}
-	for _, value := range s.Enum {
+	for _, value := range slices.Concat(s.Enum, s.KnownValues) {
 		l.addf("%s value %s", name, value)
 	}
 	if s.Format != "" {
