@@ -26,7 +26,7 @@ type deadLetterAPI struct{ backend.Parts }
 func (a *deadLetterAPI) addRoutes(r *route.Router) {
 	letter := r.Schemas.RegisterSchema("DeadLetter", contract.DeadLetter())
 	page := &huma.Schema{Type: huma.TypeObject, Required: []string{"dead_letters"}, Properties: map[string]*huma.Schema{
-		"dead_letters": {Type: huma.TypeArray, Items: letter},
+		"dead_letters": {Type: huma.TypeArray, Items: letter, Description: "this page's dead letters"},
 		"next": {Type: huma.TypeString,
 			Description: "cursor to pass as after; present if there may be more dead letters"}}}
 	route.Add(r, route.Route{Pattern: "GET /v1/dead-letters", Rule: access.OperatorsOnly,
@@ -100,8 +100,8 @@ type deadLetterCountsBody struct {
 }
 
 type deadLetterCount struct {
-	Code  string `json:"code"`
-	Count int    `json:"count"`
+	Code  string `json:"code"`  // the reason's code
+	Count int    `json:"count"` // the number of dead letters
 }
 
 // maxCountedLetters bounds the dead letters that a count holds in memory.

@@ -86,23 +86,26 @@ func nameEventClass(eventType string) string {
 	return eventType + " event"
 }
 
-// DescribeAnyEvent returns the schema of any input event of the plan, with type and id required.
+// DescribeAnyEvent returns the schema of any input event of the plan, or of a batch, with type and id required.
 func (s *Schemas) DescribeAnyEvent() *huma.Schema {
 	union := &huma.Schema{Description: "one event with its envelope; source and time are optional. " +
 		"A JSON array or JSON Lines with up to 1,000 events is also accepted"}
+	member := &huma.Schema{Required: []string{"id", "type"}}
 	for _, in := range s.plan.Inputs {
 		if contract.RequestSchema(in) == nil && access.IsShippedEvent(in.Port.New()) {
 			continue // internal to the API
 		}
 		// Generators ignore a required field that is not also a property of the same schema.
-		envelope := &huma.Schema{Type: huma.TypeObject, Required: []string{"id", "type"},
+		envelope := &huma.Schema{Type: huma.TypeObject, Required: member.Required,
 			Properties: map[string]*huma.Schema{
 				"id":   {Type: huma.TypeString},
 				"type": {Type: huma.TypeString, Enum: []any{in.Type}},
 			}}
-		union.AnyOf = append(union.AnyOf, &huma.Schema{Title: in.Type,
-			AllOf: []*huma.Schema{s.DescribeEvent(in.Type), envelope}})
+		event := s.DescribeEvent(in.Type)
+		union.AnyOf = append(union.AnyOf, &huma.Schema{Title: in.Type, AllOf: []*huma.Schema{event, envelope}})
+		member.AnyOf = append(member.AnyOf, event)
 	}
+	union.AnyOf = append(union.AnyOf, &huma.Schema{Type: huma.TypeArray, Items: member})
 	return union
 }
 
