@@ -17,12 +17,12 @@ type Operator interface {
 type Cause struct {
 	Topic     string     `v:"topic"` // empty for API events and timers
 	Partition int64      `v:"partition"`
-	Offset    int64      `v:"offset"`
-	Index     int64      `v:"index"` // position inside the record, for records with several events
-	Source    string     `v:"source"`
-	ID        string     `v:"id"`
-	Time      state.Time `v:"time"`  // event time of the causing event
-	Trace     string     `v:"trace"` // traceparent, carried through
+	Offset    int64      `v:"offset"` // the event's Kafka offset
+	Index     int64      `v:"index"`  // position inside the record, for records with several events
+	Source    string     `v:"source"` // the system that sent the event
+	ID        string     `v:"id"`     // the event's id
+	Time      state.Time `v:"time"`   // event time of the causing event
+	Trace     string     `v:"trace"`  // traceparent, carried through
 }
 
 // Reader is read access to one key's rows and to broadcast tables. Operators

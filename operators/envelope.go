@@ -28,8 +28,8 @@ type Reject struct {
 
 // Field is one named value of a dead letter.
 type Field struct {
-	Name  string `v:"name"`
-	Value string `v:"value"`
+	Name  string `v:"name"`  // the field's name
+	Value string `v:"value"` // the field's value
 }
 
 // Record is one event on its way out to Kafka, and the row that keeps it in the
@@ -53,15 +53,15 @@ type Record struct {
 // DeadLetter is a message that could not be applied: the row that keeps it, and
 // the payload of the record on the dead-letter topic.
 type DeadLetter struct {
-	ID       string       `v:"id"`
-	Code     string       `v:"code"`  // stable reason
-	Stage    string       `v:"stage"` // where it failed; "source" before the first stage
-	Type     string       `v:"type"`  // type of the message that failed
-	Key      string       `v:"key"`   // what it was addressed to
-	Cause    Cause        `v:"cause"` // origin
-	TopicID  string       `v:"topic_id"`
+	ID       string       `v:"id"`       // the dead letter's id
+	Code     string       `v:"code"`     // stable reason
+	Stage    string       `v:"stage"`    // where it failed; "source" before the first stage
+	Type     string       `v:"type"`     // type of the message that failed
+	Key      string       `v:"key"`      // what it was addressed to
+	Cause    Cause        `v:"cause"`    // origin
+	TopicID  string       `v:"topic_id"` // Kafka's id of the input topic
 	Hash     []byte       `v:"hash"`
-	Fields   []Field      `v:"fields"`
+	Fields   []Field      `v:"fields"` // the fields of the event that may be disclosed
 	LogTime  state.Time   `v:"log_time"`
 	External bool         `v:"external"` // redrive reads the input topic again
 	Port     uint64       `v:"port"`     // input port of a derived message

@@ -11,9 +11,9 @@ import (
 type Difference struct {
 	Order   string         `json:"order,omitempty"`
 	Trigger string         `json:"trigger,omitempty" doc:"the action's trigger"`
-	Time    time.Time      `json:"time"`
-	History DifferenceSide `json:"history"`
-	Trial   DifferenceSide `json:"trial"`
+	Time    time.Time      `json:"time"`    // the time of the decision
+	History DifferenceSide `json:"history"` // the decision as it was made
+	Trial   DifferenceSide `json:"trial"`   // the decision in the backtest
 
 	// Whoever keeps a result needs these to drop a difference when its person is erased. Either or both are empty.
 	BuyerKey string `json:"-"`
@@ -22,11 +22,11 @@ type Difference struct {
 
 // DifferenceSide is what one run has done, and why.
 type DifferenceSide struct {
-	Summary  string             `json:"summary"`
+	Summary  string             `json:"summary"` // a human-readable summary of the decision
 	Cost     Amount             `json:"cost,omitempty" doc:"the order's cost, using the tariffs in priced_by"`
 	Currency string             `json:"currency,omitempty"`
 	Attempts []ExplainedAttempt `json:"attempts,omitempty" doc:"up to 3 sourcing attempts, starting with the first that differs"`
-	Actions  []ExplainedAction  `json:"actions,omitempty"`
+	Actions  []ExplainedAction  `json:"actions,omitempty"` // the actions of the decision
 }
 
 // ExplainedAttempt is a decision about an order. Its costs are those that its own policy has seen.
@@ -36,17 +36,17 @@ type ExplainedAttempt struct {
 	Because   string           `json:"because"`
 	Places    []ExplainedPlace `json:"places" doc:"the best locations, and the locations that the other run chose"`
 	Lines     []ExplainedLine  `json:"lines" doc:"up to 8 order lines, differing lines first"`
-	MoreLines int              `json:"more_lines"`
+	MoreLines int              `json:"more_lines"` // the number of lines that are not listed
 }
 
 // ExplainedPlace is a candidate of a decision.
 type ExplainedPlace struct {
 	Location    string `json:"location"`
-	Kilometres  int64  `json:"kilometres"`
+	Kilometres  int64  `json:"kilometres"` // the distance to the destination
 	Fills       string `json:"fills" doc:"units that this location could ship by itself"`
 	Alone       Amount `json:"alone" doc:"cost of shipping from this location only"`
 	Opportunity Amount `json:"opportunity" doc:"the part of alone that is bid prices"`
-	Chosen      bool   `json:"chosen"`
+	Chosen      bool   `json:"chosen"` // whether the location was chosen
 	Why         string `json:"why" doc:"why the location was not chosen"`
 }
 
@@ -54,7 +54,7 @@ type ExplainedPlace struct {
 type ExplainedLine struct {
 	Line    int64  `json:"line"`
 	SKU     string `json:"sku"`
-	Outcome string `json:"outcome"`
+	Outcome string `json:"outcome"` // the result for the line
 	Reason  string `json:"reason" doc:"why not all units were allocated"`
 	From    string `json:"from" doc:"the allocation, such as: 2 from riverside/store"`
 }
@@ -64,7 +64,7 @@ type ExplainedAction struct {
 	Rule     string `json:"rule"`
 	Action   string `json:"action"`
 	SKU      string `json:"sku,omitempty"`
-	Priority Amount `json:"priority,omitempty"`
+	Priority Amount `json:"priority,omitempty"` // the priority by which the action was ranked
 	Fate     string `json:"fate" doc:"offered, or the reason why the action was not offered"`
 }
 

@@ -51,12 +51,12 @@ const (
 
 // Status is what a node says of a backtest.
 type Status struct {
-	ID       string    `json:"id"`
+	ID       string    `json:"id"` // the backtest's id
 	Node     string    `json:"node" doc:"the node that runs the backtest; other nodes cannot report on it"`
-	Started  time.Time `json:"started"`
-	State    string    `json:"state" enum:"running,done,failed,cancelled"`
-	Activity string    `json:"activity,omitempty"`
-	Percent  int64     `json:"percent"`
+	Started  time.Time `json:"started"`                                    // when the backtest started
+	State    string    `json:"state" enum:"running,done,failed,cancelled"` // how far the backtest has progressed
+	Activity string    `json:"activity,omitempty"`                         // what the backtest is doing
+	Percent  int64     `json:"percent"`                                    // the progress, from 0 to 100
 	Error    string    `json:"error,omitempty" doc:"why the backtest failed"`
-	Result   *Result   `json:"result,omitempty"`
+	Result   *Result   `json:"result,omitempty"` // the result, once the backtest is done
 }

@@ -20,18 +20,18 @@ const Caveat = "Customers and suppliers are assumed to behave as they did in his
 
 // Result compares the runs of a backtest.
 type Result struct {
-	From     time.Time `json:"from"`
-	To       time.Time `json:"to"`
+	From     time.Time `json:"from"` // the start of the replayed period
+	To       time.Time `json:"to"`   // the end of the replayed period
 	PricedBy string    `json:"priced_by" doc:"the policy whose tariffs price all runs"`
 	Events   int       `json:"further_events" doc:"number of events added to every run except history"`
 	Runs     []Run     `json:"runs" doc:"the history run, then one run per tested policy"`
-	Warnings []string  `json:"warnings"`
+	Warnings []string  `json:"warnings"` // what limits the result's validity
 	Caveat   string    `json:"caveat" doc:"limitations of every backtest"`
 }
 
 // Run is what has come of one policy.
 type Run struct {
-	Name     string        `json:"name"`
+	Name     string        `json:"name"` // the run's name
 	Orders   OrderCounts   `json:"orders" doc:"orders first decided in the period"`
 	Promises PromiseCounts `json:"promises" doc:"outcomes of the orders with promised_by"`
 	Money    []Money       `json:"money" doc:"amounts by currency; all runs list the same currencies"`
@@ -48,17 +48,17 @@ type Run struct {
 
 // OrderCounts sums orders as they stand at the end. A kilogram counts as one unit.
 type OrderCounts struct {
-	Count  int64 `json:"count"`
+	Count  int64 `json:"count"` // the number of orders
 	Failed int64 `json:"failed" doc:"orders with failed units"`
 	Split  int64 `json:"split" doc:"orders with more than one parcel or pickup"`
 	Common int64 `json:"common" doc:"orders for which all runs fulfil the same number of units"`
 
 	Parcels    int64   `json:"parcels" doc:"excludes cancelled, rejected and moved parcels"`
-	Pickups    int64   `json:"pickups"`
+	Pickups    int64   `json:"pickups"` // the number of pickup orders
 	Kilometres float64 `json:"kilometres" doc:"total great-circle distance of all parcels"`
 
 	Units        float64 `json:"units" doc:"ordered and not cancelled"`
-	FailedUnits  float64 `json:"failed_units"`
+	FailedUnits  float64 `json:"failed_units"` // the units that could not be allocated
 	WaitingUnits float64 `json:"waiting_units" doc:"backordered, or being re-sourced"`
 	ExpiredUnits float64 `json:"expired_units" doc:"reserved, but not reported as shipped in time; counted as fulfilled"`
 
@@ -68,7 +68,7 @@ type OrderCounts struct {
 
 // PromiseCounts says what has become of promises.
 type PromiseCounts struct {
-	Kept   int64    `json:"kept"`
+	Kept   int64    `json:"kept"` // the number of promises that were kept
 	Late   int64    `json:"late" doc:"orders whose estimated arrival or pickup readiness missed the promise, including overdue orders"`
 	Failed int64    `json:"failed" doc:"orders with failed units"`
 	Open   int64    `json:"open" doc:"orders not yet due"`
@@ -88,7 +88,7 @@ func (a Amount) Float() float64 {
 type Money struct {
 	Currency      string   `json:"currency"`
 	Cost          Amount   `json:"cost" doc:"cost of parcels and pickups; the sum of terms"`
-	Terms         TermSums `json:"terms"`
+	Terms         TermSums `json:"terms"` // the costs by term
 	CommonCost    Amount   `json:"common_cost" doc:"cost of the orders for which all runs fulfil the same number of units, so failed orders do not look like savings"`
 	DecidedCost   Amount   `json:"decided_cost" doc:"cost of all sourcing decisions, including released allocations"`
 	LostOrders    Amount   `json:"lost_orders" doc:"sales value of the failed units"`
@@ -98,36 +98,36 @@ type Money struct {
 
 // TermSums is a cost by its causes.
 type TermSums struct {
-	Shipping   Amount `json:"shipping"`
-	Handling   Amount `json:"handling"`
-	Split      Amount `json:"split"`
-	Capacity   Amount `json:"capacity"`
-	Acceptance Amount `json:"acceptance"`
-	Rules      Amount `json:"rules"`
+	Shipping   Amount `json:"shipping"`   // the total shipping cost
+	Handling   Amount `json:"handling"`   // the total handling cost
+	Split      Amount `json:"split"`      // the total cost of splitting orders
+	Capacity   Amount `json:"capacity"`   // the total cost of using capacity
+	Acceptance Amount `json:"acceptance"` // the total cost of the risk of rejection
+	Rules      Amount `json:"rules"`      // the total cost that rules added
 }
 
 // PlaceLoad is what one location has had to do.
 type PlaceLoad struct {
 	Location   string  `json:"location"`
 	Parcels    int64   `json:"parcels" doc:"parcels and pickups"`
-	Units      float64 `json:"units"`
+	Units      float64 `json:"units"` // the units that were allocated to the location
 	BusiestDay int64   `json:"busiest_day" doc:"most parcels assigned to the location on one UTC day"`
 }
 
 // ActionCounts sums what was done for customers.
 type ActionCounts struct {
-	Offers       int64            `json:"offers"`
-	Suppressions int64            `json:"suppressions"`
-	Escalations  int64            `json:"escalations"`
-	Withdrawals  int64            `json:"withdrawals"`
+	Offers       int64            `json:"offers"`       // the number of offers
+	Suppressions int64            `json:"suppressions"` // the number of suppressed actions
+	Escalations  int64            `json:"escalations"`  // the number of escalations
+	Withdrawals  int64            `json:"withdrawals"`  // the number of withdrawn offers
 	Customers    int64            `json:"customers" doc:"customer ids with an offer"`
-	ByAction     map[string]int64 `json:"offers_by_action"`
-	ByReason     map[string]int64 `json:"suppressions_by_reason"`
+	ByAction     map[string]int64 `json:"offers_by_action"`       // the offers, by action
+	ByReason     map[string]int64 `json:"suppressions_by_reason"` // the suppressions, by reason
 }
 
 // RuleUse counts one way in which a backtest adapts history.
 type RuleUse struct {
 	Rule  string `json:"rule"`
-	Says  string `json:"says"`
-	Count int64  `json:"count"`
+	Says  string `json:"says"`  // what the rule does
+	Count int64  `json:"count"` // how often the rule did so
 }

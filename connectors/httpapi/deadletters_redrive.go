@@ -35,7 +35,7 @@ type redrivePageBody struct {
 type redriveCount struct {
 	Outcome string `json:"outcome" enum:"applied,duplicate,ignored,dead_letter,refused,unknown" doc:"as for a single redrive; unknown means that the cluster did not confirm the retry"`
 	Code    string `json:"code,omitempty" doc:"why the retry failed or was rejected"`
-	Count   int    `json:"count"`
+	Count   int    `json:"count"` // the number of dead letters
 }
 
 // outcomeUnknown is that of a redrive which may or may not have happened.

@@ -168,6 +168,7 @@ func (a *eventAPI) noteOff(ctx context.Context, answer *outcomeBody, e *operator
 
 // outcomeBody is the JSON form of a Reply.
 type outcomeBody struct {
+	// What became of the event.
 	Outcome    string `json:"outcome" enum:"applied,duplicate,dead_letter,answer,refused,ignored"`
 	Code       string `json:"code,omitempty" doc:"why the event was dead-lettered or rejected; for an ignored event, the type under which it is counted"`
 	DeadLetter string `json:"dead_letter,omitempty" doc:"id of the dead letter"`

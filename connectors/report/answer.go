@@ -26,7 +26,7 @@ type Answer struct {
 // Position is an entry of a group's log.
 type Position struct {
 	Group   int       `json:"group"`
-	Index   uint64    `json:"index"`
+	Index   uint64    `json:"index"` // the log index that the report reflects
 	LogTime time.Time `json:"log_time"`
 }
 

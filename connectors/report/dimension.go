@@ -20,9 +20,9 @@ const (
 
 // Column describes a dimension or a figure.
 type Column struct {
-	Name   string   `json:"name"`
+	Name   string   `json:"name"` // the column's name
 	Type   string   `json:"type" enum:"text,day,month,count,money,share,score" doc:"text, day and month are strings, empty if unknown. A count is an integer. The other types are decimal strings. money is in the row's currency. A share (1 is 100 %) or a score cannot be summed, and is null if there is no data"`
-	Help   string   `json:"help"`
+	Help   string   `json:"help"` // what the column shows
 	Values []string `json:"values,omitempty" doc:"the dimension's possible values in their natural order, if the set is fixed"`
 }
 

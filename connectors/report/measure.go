@@ -96,15 +96,15 @@ var measures = slices.Concat(tradeMeasures, customerMeasures, performanceMeasure
 
 // Measure describes a kind of report.
 type Measure struct {
-	Name       string   `json:"name"`
-	Help       string   `json:"help"`
+	Name       string   `json:"name"` // the measure's name
+	Help       string   `json:"help"` // what the measure reports
 	Role       string   `json:"role" doc:"the role that a token needs. A token that is limited to locations can use only measures with the dimension place"`
 	Jobs       []string `json:"jobs,omitempty" doc:"job roles that are accepted instead of role"`
 	Dimensions []string `json:"dimensions" doc:"the dimensions for grouping and filtering. A measure with day also accepts the from and to parameters"`
-	DefaultBy  []string `json:"default_by"`
+	DefaultBy  []string `json:"default_by"` // the dimensions that group the rows by default
 	AlwaysBy   []string `json:"always_by" doc:"dimensions that are added to every request, because figures cannot be summed across them"`
 	Figures    []Column `json:"figures" doc:"the columns that follow the dimension columns"`
-	Limits     []string `json:"limits"`
+	Limits     []string `json:"limits"` // the measure's limitations
 	ForBrands  bool     `json:"for_brands" doc:"true if a token that is limited to brands may request the measure, for its own brands only"`
 }
 

@@ -14,8 +14,8 @@ import (
 
 // Question asks for a report.
 type Question struct {
-	Measure     string                 `json:"measure"`
-	By          []string               `json:"by"` // none: the measure's usual ones; see also [Total]
+	Measure     string                 `json:"measure"` // the report's name
+	By          []string               `json:"by"`      // none: the measure's usual ones; see also [Total]
 	Filters     map[string]string      `json:"filters,omitempty" doc:"the required value of each filtered dimension"`
 	From        string                 `json:"from,omitempty" doc:"the first day"`
 	To          string                 `json:"to,omitempty" doc:"the last day"`

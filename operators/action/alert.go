@@ -15,20 +15,20 @@ import (
 // Alert is an offered action with its explanation and outcome. While it is open it escalates
 // along the staff's superiors; an answer ends that, and a later trigger can withdraw it.
 type Alert struct {
-	ID         string              `v:"id"`
-	Time       state.Time          `v:"time"` // log time
-	State      string              `v:"state"`
-	Outcome    string              `v:"outcome"`
-	Staff      string              `v:"staff"` // who took care of it
-	Offer      event.ActionOffered `v:"offer"`
-	Trigger    event.Fact          `v:"trigger"`
-	Purpose    string              `v:"purpose"`
-	Segment    string              `v:"segment"`
+	ID         string              `v:"id"`         // the alert's id
+	Time       state.Time          `v:"time"`       // log time
+	State      string              `v:"state"`      // how far the alert has been handled
+	Outcome    string              `v:"outcome"`    // the reported outcome, if any
+	Staff      string              `v:"staff"`      // who took care of it
+	Offer      event.ActionOffered `v:"offer"`      // the offer, if the alert is about a customer
+	Trigger    event.Fact          `v:"trigger"`    // the profile event that caused the offer
+	Purpose    string              `v:"purpose"`    // the purpose of the offer's rule
+	Segment    string              `v:"segment"`    // the tier whose response rate the offer counts towards
 	Candidates []Candidate         `v:"candidates"` // best first, at most [MaxCandidates]
-	Escalation []event.TimeOut     `v:"escalation"`
-	Levels     []Level             `v:"levels"` // escalations so far
+	Escalation []event.TimeOut     `v:"escalation"` // the escalation steps
+	Levels     []Level             `v:"levels"`     // escalations so far
 
-	Stock *event.StockAlert `v:"stock" since:"feature.StockAlertLookup"` // of a stock alert, which has no offer, trigger or candidates
+	Stock *event.StockAlert `v:"stock" since:"feature.StockAlertLookup"` // the stock alert, which has no offer, trigger or candidates
 
 	Execution *event.ExecutionAlert `v:"execution" since:"feature.PlaceScores" rare:"true"` // in place of Stock
 
@@ -54,7 +54,7 @@ type Candidate struct {
 	Rule    string            `v:"rule"`
 	Action  string            `v:"action"`
 	SKU     string            `v:"sku"`
-	Score   event.ActionScore `v:"score"`
+	Score   event.ActionScore `v:"score"`   // the terms by which the action was ranked
 	For     state.Decimal     `v:"for"`     // the rule's offers that had a response, weighted by age
 	Against state.Decimal     `v:"against"` // the rule's offers that had no response, weighted by age
 	Fate    string            `v:"fate"`    // offered, or why not
@@ -62,9 +62,9 @@ type Candidate struct {
 
 // Level is one escalation of an alert.
 type Level struct {
-	ID   string          `v:"id"` // decision id
-	To   event.Addressee `v:"to"`
-	Time state.Time      `v:"time"`
+	ID   string          `v:"id"`   // decision id
+	To   event.Addressee `v:"to"`   // who was notified
+	Time state.Time      `v:"time"` // when the alert reached this level
 }
 
 // recordAnswer stops an alert's escalation and learns from its outcome. Only a purchase replaces an earlier outcome.

@@ -27,17 +27,17 @@ const (
 
 // AlertItem is an alert in a list.
 type AlertItem struct {
-	ID       string     `v:"id"`
-	Time     state.Time `v:"time"` // log time
-	State    string     `v:"state"`
-	About    string     `v:"about"`
-	Kind     string     `v:"kind"` // of a stock alert, or the action
+	ID       string     `v:"id"`    // the alert's id
+	Time     state.Time `v:"time"`  // log time
+	State    string     `v:"state"` // how far the alert has been handled
+	About    string     `v:"about"` // what the alert is about
+	Kind     string     `v:"kind"`  // the kind of a stock alert, or the action
 	Location string     `v:"location"`
 	Staff    string     `v:"staff"` // who has taken care of it, or else was last told
 	SKU      string     `v:"sku"`
 	Customer string     `v:"customer"`
-	Outcome  string     `v:"outcome"`
-	Message  string     `v:"message"`
+	Outcome  string     `v:"outcome"` // the reported outcome, if any
+	Message  string     `v:"message"` // the alert as a human-readable sentence
 }
 
 func describeAlerts(read func(operators.Reader, operators.Listing)) []operators.List {

@@ -28,7 +28,7 @@ type Check struct {
 	Coupon     string     `v:"coupon"`
 	Campaign   string     `v:"campaign"`
 	Brand      string     `v:"brand"`
-	ValidUntil state.Time `v:"valid_until"`
+	ValidUntil state.Time `v:"valid_until"` // when the coupon expires
 }
 
 func (o *Coupon) queryCheck(r operators.Reader, q *CheckQuestion) (*CheckAnswer, error) {

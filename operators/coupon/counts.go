@@ -33,7 +33,7 @@ func (n *Counts) Add(o *Counts) {
 type Counted struct {
 	Place  string `v:"place"` // the location, or else the district, or else the channel
 	Brand  string `v:"brand"`
-	Counts Counts `v:"counts"`
+	Counts Counts `v:"counts"` // the coupon counts
 }
 
 // AddsUpWith implements [operators.Summable].
@@ -104,11 +104,11 @@ type CampaignAnswer struct {
 	Campaign string     `v:"campaign"`
 	Budget   int64      `v:"budget"` // 0 once the campaign is deleted or grants no coupons
 	Held     int64      `v:"held"`   // by claims that are being decided
-	Left     int64      `v:"left"`
-	Total    Counts     `v:"total"`
-	Brands   []BrandRow `v:"brands"`
-	Places   []Counted  `v:"places"`
-	Next     string     `v:"next"` // where the next page of places begins
+	Left     int64      `v:"left"`   // the number of coupons that can still be granted
+	Total    Counts     `v:"total"`  // the coupon counts of the whole campaign
+	Brands   []BrandRow `v:"brands"` // the coupon counts by brand
+	Places   []Counted  `v:"places"` // the coupon counts by location
+	Next     string     `v:"next"`   // where the next page of places begins
 
 	Owner string `v:"owner" since:"feature.CampaignReports" rare:"true"` // the brand whose campaign it is, if any
 }
@@ -116,7 +116,7 @@ type CampaignAnswer struct {
 // BrandRow has the [Counts] of a brand.
 type BrandRow struct {
 	Brand  string `v:"brand"`
-	Counts Counts `v:"counts"`
+	Counts Counts `v:"counts"` // the brand's coupon counts
 }
 
 func (o *Budget) findOwner(r operators.Reader) string {

@@ -53,10 +53,10 @@ const couponsKept = event.CouponsKept
 type State struct {
 	Campaign   string            `v:"campaign"` // empty while a flag has overtaken the grant
 	Brand      string            `v:"brand"`
-	Place      string            `v:"place"` // where it was granted
-	ValidUntil state.Time        `v:"valid_until"`
-	Flagged    bool              `v:"flagged"`
-	Redemption *event.Redemption `v:"redemption"` // the first of those that count
+	Place      string            `v:"place"`       // where it was granted
+	ValidUntil state.Time        `v:"valid_until"` // when the coupon expires
+	Flagged    bool              `v:"flagged"`     // whether a merge has put the coupon above the person's limit
+	Redemption *event.Redemption `v:"redemption"`  // the first of those that count
 
 	Granted      state.Time `v:"granted" since:"feature.CouponReturns" rare:"true"`       // log time
 	FollowsOrder bool       `v:"follows_order" since:"feature.CouponReturns" rare:"true"` // the order of Redemption knows of the coupon

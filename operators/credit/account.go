@@ -115,19 +115,19 @@ type AccountQuestion struct {
 type AccountAnswer struct {
 	Account    string       `v:"account"`
 	Department string       `v:"department"` // an employee's present one
-	Points     int64        `v:"points"`
-	Credit     []CreditLine `v:"credit"`
+	Points     int64        `v:"points"`     // the account's points
+	Credit     []CreditLine `v:"credit"`     // the account's credit for sales
 }
 
 // CreditLine is the credit in one currency, from the first to the last day with a booking.
 type CreditLine struct {
-	From     string            `v:"from"`
-	To       string            `v:"to"`
+	From     string            `v:"from"` // the first day of the period
+	To       string            `v:"to"`   // the last day of the period
 	Currency string            `v:"currency"`
-	Amount   state.WideDecimal `v:"amount"`
-	Online   state.WideDecimal `v:"online"`
-	Offline  state.WideDecimal `v:"offline"`
-	Roles    RoleSums          `v:"roles"`
+	Amount   state.WideDecimal `v:"amount"`  // the total credit
+	Online   state.WideDecimal `v:"online"`  // the credit for online sales
+	Offline  state.WideDecimal `v:"offline"` // the credit for offline sales
+	Roles    RoleSums          `v:"roles"`   // the credit by role
 }
 
 // maxLine is the amount at which a line is continued in another below feature.WideSums, where the node

@@ -43,12 +43,12 @@ func (b *BalanceSum) add(other *BalanceSum) {
 
 // RoleSums is credit by the role in which it was earned.
 type RoleSums struct {
-	Originator state.WideDecimal `v:"originator"`
-	Assister   state.WideDecimal `v:"assister"`
-	Fulfiller  state.WideDecimal `v:"fulfiller"`
-	Service    state.WideDecimal `v:"service"`
-	Media      state.WideDecimal `v:"media"`
-	Referrer   state.WideDecimal `v:"referrer"`
+	Originator state.WideDecimal `v:"originator"` // the credit as originator
+	Assister   state.WideDecimal `v:"assister"`   // the credit as assister
+	Fulfiller  state.WideDecimal `v:"fulfiller"`  // the credit as fulfiller
+	Service    state.WideDecimal `v:"service"`    // the credit for service
+	Media      state.WideDecimal `v:"media"`      // the credit as a marketing medium
+	Referrer   state.WideDecimal `v:"referrer"`   // the credit as referrer
 }
 
 // ByRole returns the sums in the order of [event.CreditRoles].

@@ -224,14 +224,14 @@ type SaleQuestion struct {
 // SaleAnswer is the sum of a sale's bookings.
 type SaleAnswer struct {
 	Sale     string              `v:"sale"`
-	Time     state.Time          `v:"time"`
+	Time     state.Time          `v:"time"` // the time of the sale
 	Currency string              `v:"currency"`
-	Amount   state.Decimal       `v:"amount"` // without what has come back
-	Returned state.Decimal       `v:"returned"`
-	Online   bool                `v:"online"` // it counts for that target
-	Offline  bool                `v:"offline"`
-	Policy   int64               `v:"policy"` // the version whose split applies
-	Shares   []event.CreditShare `v:"shares"`
+	Amount   state.Decimal       `v:"amount"`   // without what has come back
+	Returned state.Decimal       `v:"returned"` // the returned amount
+	Online   bool                `v:"online"`   // it counts for that target
+	Offline  bool                `v:"offline"`  // whether the sale counts as offline
+	Policy   int64               `v:"policy"`   // the version whose split applies
+	Shares   []event.CreditShare `v:"shares"`   // each account's share of the sale
 }
 
 func (o *Ledger) querySale(r operators.Reader, q *SaleQuestion) (*SaleAnswer, error) {

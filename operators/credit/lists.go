@@ -20,7 +20,7 @@ func (o *Ledger) Lists() []operators.List {
 // CreditItem is a credited sale in a list.
 type CreditItem struct {
 	Sale     string        `v:"sale"`
-	Time     state.Time    `v:"time"`
+	Time     state.Time    `v:"time"` // the time of the sale
 	Location string        `v:"location"`
 	Amount   state.Decimal `v:"amount"` // without what has come back
 	Currency string        `v:"currency"`

@@ -14,10 +14,10 @@ import (
 type Item struct {
 	Customer    string     `v:"customer"`
 	Tier        string     `v:"tier"`
-	Stage       string     `v:"stage"`
-	Strategy    string     `v:"strategy"`
-	FirstSeen   state.Time `v:"first_seen"`
-	Identifiers int64      `v:"identifiers"`
+	Stage       string     `v:"stage"`       // the customer's lifecycle phase
+	Strategy    string     `v:"strategy"`    // how to treat the customer, such as `welcome`
+	FirstSeen   state.Time `v:"first_seen"`  // when the customer was first seen
+	Identifiers int64      `v:"identifiers"` // the number of identifiers
 
 	// With the filter brand, the other fields are of what the customer has done with that brand.
 	Brand         string `v:"brand" since:"feature.BrandCustomers" rare:"true"`
@@ -88,14 +88,14 @@ func (o *BrandDirectory) addBrandItem(r operators.Reader, to operators.Listing) 
 
 // ShownLink is a [Link] of which at least one end is the customer's.
 type ShownLink struct {
-	A             string     `v:"a"` // type and the first six digits of the pseudonym
-	B             string     `v:"b"`
-	Rule          string     `v:"rule"`
-	Source        string     `v:"source"`
-	Time          state.Time `v:"time"`
-	Authenticated bool       `v:"authenticated"`
-	Accepted      bool       `v:"accepted"` // both ends are this customer's
-	Other         string     `v:"other"`    // otherwise the customer at the other end
+	A             string     `v:"a"`             // type and the first six digits of the pseudonym
+	B             string     `v:"b"`             // the other identifier
+	Rule          string     `v:"rule"`          // the kind of evidence
+	Source        string     `v:"source"`        // the source of the event that made the link
+	Time          state.Time `v:"time"`          // when the link was made
+	Authenticated bool       `v:"authenticated"` // whether the link was authenticated
+	Accepted      bool       `v:"accepted"`      // both ends are this customer's
+	Other         string     `v:"other"`         // otherwise the customer at the other end
 }
 
 // A query shows so many links of a customer, and reads so many of their home.

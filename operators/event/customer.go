@@ -9,11 +9,11 @@ import (
 // Fact is one item of a person's history. Kind is the type of the input event or a derived kind
 // below; only the fields that apply to it are set. Quantities are [WholeUnits].
 type Fact struct {
-	Kind     string        `v:"kind"`
-	Time     state.Time    `v:"time"`  // event time
-	Until    state.Time    `v:"until"` // end of an interval
-	Source   string        `v:"source"`
-	ID       string        `v:"id"` // of the outside event, unique in Source
+	Kind     string        `v:"kind"`   // what the customer did
+	Time     state.Time    `v:"time"`   // event time
+	Until    state.Time    `v:"until"`  // end of an interval
+	Source   string        `v:"source"` // where the event came from
+	ID       string        `v:"id"`     // of the outside event, unique in Source
 	Channel  string        `v:"channel"`
 	Location string        `v:"location"`
 	Zone     string        `v:"zone"`
@@ -30,9 +30,9 @@ type Fact struct {
 	Case     string        `v:"case"`
 	Campaign string        `v:"campaign"`
 	Medium   string        `v:"medium"`
-	Query    string        `v:"query"`
-	Reason   string        `v:"reason"`
-	Score    int64         `v:"score"`
+	Query    string        `v:"query"`  // the search text
+	Reason   string        `v:"reason"` // the reason that the event gave
+	Score    int64         `v:"score"`  // the score that the customer gave
 	// Destination is where the goods of an order go.
 	Destination *Destination `v:"destination"`
 	// Items are the goods of an order or a sale. Quantity and Amount are those of all.
@@ -51,7 +51,7 @@ type FactItem struct {
 	Brand    string        `v:"brand"`
 	Category string        `v:"category"`
 	Quantity int64         `v:"quantity"`
-	Amount   state.Decimal `v:"amount"`
+	Amount   state.Decimal `v:"amount"` // the value of the units
 }
 
 // NewFactItem returns the item for whole units of a product, which is nil if it is unknown. A discount is
@@ -265,7 +265,7 @@ type Presence struct {
 	Location string     `v:"location"`
 	Zone     string     `v:"zone"`
 	District string     `v:"district"`
-	Since    state.Time `v:"since"`
+	Since    state.Time `v:"since"` // when the customer arrived
 	Staff    string     `v:"staff"` // who serves them
 }
 
@@ -274,13 +274,13 @@ type Interest struct {
 	SKU        string     `v:"sku"`
 	Brand      string     `v:"brand"`
 	Category   string     `v:"category"`
-	Viewed     int64      `v:"viewed"`
-	Tried      int64      `v:"tried"`
-	Favourite  bool       `v:"favourite"`
-	InCart     int64      `v:"in_cart"` // units
-	Bought     int64      `v:"bought"`  // units, less those returned
-	Last       state.Time `v:"last"`
-	LastBought state.Time `v:"last_bought"`
+	Viewed     int64      `v:"viewed"`      // how often the customer has viewed the product
+	Tried      int64      `v:"tried"`       // how often the customer has tried the product
+	Favourite  bool       `v:"favourite"`   // whether the product is a favourite
+	InCart     int64      `v:"in_cart"`     // units
+	Bought     int64      `v:"bought"`      // units, less those returned
+	Last       state.Time `v:"last"`        // when the customer last showed interest
+	LastBought state.Time `v:"last_bought"` // when the customer last bought the product
 
 	Regular bool `v:"regular" since:"feature.RepeatGoods" rare:"true"` // the customer buys it again and again
 
@@ -290,11 +290,11 @@ type Interest struct {
 
 // Consent is a person's latest choice for one purpose, medium and brand.
 type Consent struct {
-	Purpose string     `v:"purpose"`
+	Purpose string     `v:"purpose"` // what the consent is for
 	Medium  string     `v:"medium"`
 	Brand   string     `v:"brand"`
-	Granted bool       `v:"granted"`
-	Time    state.Time `v:"time"`
+	Granted bool       `v:"granted"` // whether the consent is granted
+	Time    state.Time `v:"time"`    // when the consent was given or withdrawn
 
 	// The time of the withdrawal that a stored grant, or an ambiguous withdrawal, replaced. Profiles omit it.
 	Withdrawn state.Time `v:"withdrawn" since:"feature.Subjects" rare:"true"`
@@ -305,7 +305,7 @@ type Consent struct {
 // BrandStage is a customer's stage with a brand. The empty brand is the shop itself.
 type BrandStage struct {
 	Brand string `v:"brand"`
-	Stage string `v:"stage"`
+	Stage string `v:"stage"` // the customer's lifecycle phase with the brand
 }
 
 // Stages, the lowest first.
@@ -341,7 +341,7 @@ type Taste struct {
 
 // Touch is a touchpoint between a customer and the shop.
 type Touch struct {
-	Time     state.Time `v:"time"`
+	Time     state.Time `v:"time"` // when the touch happened
 	Kind     string     `v:"kind"` // of the fact
 	Channel  string     `v:"channel"`
 	Location string     `v:"location"`

@@ -105,7 +105,7 @@ type Inbound struct {
 	Location string     `v:"location"`
 	Pool     string     `v:"pool"`
 	Quantity int64      `v:"quantity"`
-	Arrives  state.Time `v:"arrives"`
+	Arrives  state.Time `v:"arrives"` // when the units are expected
 
 	SupplierOrder string `v:"supplier_order" since:"feature.SupplierOrders" rare:"true"` // not set for a transfer, nor in an answer to an order
 }

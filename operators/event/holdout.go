@@ -16,10 +16,10 @@ type HoldOut struct {
 type HoldOutPeriod struct {
 	HoldOut string        `v:"hold_out"`
 	Version int64         `v:"version"` // of the policy that began it
-	Share   state.Decimal `v:"share"`
+	Share   state.Decimal `v:"share"`   // the share of customers in the hold-out
 	Actions []string      `v:"actions"` // sorted
-	Began   state.Time    `v:"began"`
-	Ended   state.Time    `v:"ended"` // not set while it runs
+	Began   state.Time    `v:"began"`   // when the period began
+	Ended   state.Time    `v:"ended"`   // not set while it runs
 }
 
 // Contains reports whether a time lies in the period.

@@ -11,9 +11,10 @@ var ChannelClasses = []string{"own_store", "franchise_store", "own_online", "mar
 // Identifier is a typed identifier of a person. Outside Value is what was
 // typed or scanned; from the source on it is a keyed pseudonym.
 type Identifier struct {
-	Type          string `v:"type" privacy:"kept" rules:"required"`
+	Type string `v:"type" privacy:"kept" rules:"required"` // the identifier type, such as `email`
+	// The identifier; responses and records have only its pseudonym.
 	Value         string `v:"value" privacy:"pseudonym"`
-	Authenticated bool   `v:"authenticated"`
+	Authenticated bool   `v:"authenticated"` // whether the sender has verified that the identifier is the person's own
 
 	// The brand that supplied the identifier. Anabranch sets it for a brand token.
 	Brand string `v:"brand" privacy:"kept" since:"feature.Subjects" rare:"true"`
@@ -282,9 +283,9 @@ type ShadowCompared struct {
 // Choice is what a policy chose for an order.
 type Choice struct {
 	Filled int64         `v:"filled"` // units
-	Cost   state.Decimal `v:"cost"`
-	From   []string      `v:"from"`  // locations, the first eight
-	Rules  []string      `v:"rules"` // that excluded stock or added cost, the first eight
+	Cost   state.Decimal `v:"cost"`   // the cost of the plan
+	From   []string      `v:"from"`   // locations, the first eight
+	Rules  []string      `v:"rules"`  // that excluded stock or added cost, the first eight
 }
 
 // RequestMade ("request.made") says that a command came with an idempotency

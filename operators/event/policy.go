@@ -98,33 +98,39 @@ func (e *PolicyPublished) NeededTopics() []string {
 
 // Policy is one numbered version, as broadcast and as kept in the history.
 type Policy struct {
-	Name       string            `v:"name"`
-	Version    int64             `v:"version"` // from 1; 0 is the built-in default
-	Published  state.Time        `v:"published"`
-	Author     string            `v:"author"`
-	Comment    string            `v:"comment"`
-	Allocation *AllocationPolicy `v:"allocation"`
-	Shadow     bool              `v:"shadow"` // has decided nothing
-	Value      *ValuePolicy      `v:"value"`
-	Actions    *ActionPolicy     `v:"actions"`
-	Identity   *IdentityPolicy   `v:"identity"`
-	Stock      *StockPolicy      `v:"stock" since:"feature.StockPolicy"`
+	Name       string            `v:"name"`                              // the policy's name
+	Version    int64             `v:"version"`                           // from 1; 0 is the built-in default
+	Published  state.Time        `v:"published"`                         // when this version was published
+	Author     string            `v:"author"`                            // who published this version
+	Comment    string            `v:"comment"`                           // the author's comment
+	Allocation *AllocationPolicy `v:"allocation"`                        // the settings of the policy `allocation`
+	Shadow     bool              `v:"shadow"`                            // has decided nothing
+	Value      *ValuePolicy      `v:"value"`                             // the settings of the policy `value`
+	Actions    *ActionPolicy     `v:"actions"`                           // the settings of the policy `actions`
+	Identity   *IdentityPolicy   `v:"identity"`                          // the settings of the policy `identity`
+	Stock      *StockPolicy      `v:"stock" since:"feature.StockPolicy"` // the settings of the policy `stock`
 
-	Credit  *CreditPolicy  `v:"credit" since:"feature.Credits" rare:"true"`
+	Credit *CreditPolicy `v:"credit" since:"feature.Credits" rare:"true"` // the settings of the policy `credit`
+	// The settings of the policy `service`.
 	Service *ServicePolicy `v:"service" since:"feature.ServiceRouting" rare:"true"`
-	Coupons *CouponsPolicy `v:"coupons" since:"feature.Coupons" rare:"true"`
-	Scores  *ScoresPolicy  `v:"scores" since:"feature.PlaceScores" rare:"true"`
-	Traits  *TraitsPolicy  `v:"traits" since:"feature.Traits" rare:"true"`
+	Coupons *CouponsPolicy `v:"coupons" since:"feature.Coupons" rare:"true"`    // the settings of the policy `coupons`
+	Scores  *ScoresPolicy  `v:"scores" since:"feature.PlaceScores" rare:"true"` // the settings of the policy `scores`
+	Traits  *TraitsPolicy  `v:"traits" since:"feature.Traits" rare:"true"`      // the settings of the policy `traits`
 
+	// The settings of the policy `segments`.
 	Segments *SegmentsPolicy `v:"segments" since:"feature.Segments" rare:"true"`
-	Reports  *ReportsPolicy  `v:"reports" since:"feature.Statistics" rare:"true"`
+	// The settings of the policy `reports`.
+	Reports *ReportsPolicy `v:"reports" since:"feature.Statistics" rare:"true"`
 
+	// The settings of the policy `worklists`.
 	Worklists *WorklistsPolicy `v:"worklists" since:"feature.Worklists" rare:"true"`
 
+	// The settings of the policy `deadlines`.
 	Deadlines *DeadlinesPolicy `v:"deadlines" since:"feature.Deadlines" rare:"true"`
 
 	HoldOutPeriods []HoldOutPeriod `v:"hold_out_periods" since:"feature.HoldOuts" rare:"true"` // of the actions policy; the cluster keeps them from version to version
 
+	// The settings of the policy `outputs`.
 	Outputs *OutputsPolicy `v:"outputs" since:"feature.StateTopics" rare:"true"`
 }
 

@@ -34,7 +34,7 @@ type CountEnded struct {
 type ZoneTags struct {
 	Zone string `v:"zone"`
 	Pool string `v:"pool"` // if the zone names one
-	Tags int64  `v:"tags"`
+	Tags int64  `v:"tags"` // the number of tags
 }
 
 // CountScope ("count.closed", session → shelf) is what a session has covered. It follows the
@@ -166,12 +166,12 @@ type IndexRequested struct {
 type ShelfItem struct {
 	SKU         string       `v:"sku"` // empty: no product has the GTIN
 	GTIN        string       `v:"gtin"`
-	Observed    bool         `v:"observed"` // by readers or a count; if not, no numbers follow
-	Book        int64        `v:"book"`     // on hand in all pools
-	Seen        int64        `v:"seen"`     // tags in the zones
-	Counted     state.Time   `v:"counted"`  // by a session
-	Zones       []ZoneTags   `v:"zones"`
-	Differences []Difference `v:"differences"`
+	Observed    bool         `v:"observed"`    // by readers or a count; if not, no numbers follow
+	Book        int64        `v:"book"`        // on hand in all pools
+	Seen        int64        `v:"seen"`        // tags in the zones
+	Counted     state.Time   `v:"counted"`     // by a session
+	Zones       []ZoneTags   `v:"zones"`       // the number of tags in each zone
+	Differences []Difference `v:"differences"` // the differences between tags and system inventory
 	// Since is the units that came after the count, less those that left. Seen + Since are there now.
 	Since int64 `v:"since" since:"feature.UnitsSinceCount"`
 
@@ -182,15 +182,15 @@ type ShelfItem struct {
 // Difference is something to look for in a zone.
 type Difference struct {
 	Zone     string `v:"zone"` // where it is, or was last seen; empty: not known
-	Kind     string `v:"kind"`
+	Kind     string `v:"kind"` // the type of difference
 	SKU      string `v:"sku"`
 	GTIN     string `v:"gtin"`
-	Pool     string `v:"pool"` // empty: the location as a whole
-	Units    int64  `v:"units"`
-	Expected int64  `v:"expected"`
-	Found    int64  `v:"found"`
-	Home     string `v:"home"`    // misplaced: the zone where it belongs
-	Lasting  bool   `v:"lasting"` // it was alerted
+	Pool     string `v:"pool"`     // empty: the location as a whole
+	Units    int64  `v:"units"`    // the size of the difference
+	Expected int64  `v:"expected"` // the units that were expected
+	Found    int64  `v:"found"`    // the units that were found
+	Home     string `v:"home"`     // misplaced: the zone where it belongs
+	Lasting  bool   `v:"lasting"`  // it was alerted
 
 	// Unconfirmed is the part of Units that the read rate can explain. Those units are still promised.
 	Unconfirmed int64 `v:"unconfirmed" since:"feature.CountEvidence" rare:"true"`

@@ -24,7 +24,7 @@ type TraitChange struct {
 
 // Trait is the latest word on one trait of a person.
 type Trait struct {
-	Trait string     `v:"trait"`
+	Trait string     `v:"trait"` // the trait's name
 	Value string     `v:"value"` // empty if it was withdrawn; a profile lists no such trait
 	Time  state.Time `v:"time"`  // event time
 }

@@ -28,11 +28,11 @@ type Bursts struct {
 
 // NearbyTag ("tag.nearby", checkout → gates) is an unsold tag that an exit keeps reading.
 type NearbyTag struct {
-	Tag       event.Tag  `v:"tag"`
+	Tag       event.Tag  `v:"tag"` // the tag
 	Zone      string     `v:"zone"`
-	Since     state.Time `v:"since"`
-	Last      state.Time `v:"last"` // accurate to [nearbyReportGap]
-	Sightings int64      `v:"sightings"`
+	Since     state.Time `v:"since"`     // when the exit first read the tag
+	Last      state.Time `v:"last"`      // accurate to [nearbyReportGap]
+	Sightings int64      `v:"sightings"` // how often the exit has read the tag
 }
 
 const (

@@ -23,10 +23,11 @@ type Sensors struct {
 	AlertedTags    int64         `v:"alerted_tags"`    // the tags in recent `unsold_exit` alerts
 	WithdrawnShare state.Decimal `v:"withdrawn_share"` // the share of those tags that was withdrawn
 
-	Exits []ExitSignals `v:"exits"`
+	Exits []ExitSignals `v:"exits"` // the signals at each exit
 	// The unsold tags that an exit keeps reading, up to [maxShownTags].
-	NearExit      []NearbyTag `v:"near_exit"`
-	NearExitTotal int64       `v:"near_exit_total"`
+	NearExit []NearbyTag `v:"near_exit"`
+	// The number of unsold tags near an exit, including those that are not listed.
+	NearExitTotal int64 `v:"near_exit_total"`
 }
 
 // ExitSignals is what one exit has learned. A signal is the peak RSSI, plus 3 dB for each doubling of the reads. A reader

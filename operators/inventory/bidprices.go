@@ -293,7 +293,7 @@ type BidPricesAnswer struct {
 	Solved   state.Time       `v:"solved"`   // when the solver last ran
 	Until    state.Time       `v:"until"`    // when the prices expire
 	Forecast int64            `v:"forecast"` // whole units that orders and tills want within the horizon, at the pace so far
-	Places   []PricedLocation `v:"places"`
+	Places   []PricedLocation `v:"places"`   // the bid price of each pool
 
 	Next string `v:"next" since:"feature.PlaceSearch" rare:"true"` // where the next page begins, if there is one
 }
@@ -308,7 +308,7 @@ type PricedLocation struct {
 	Location string        `v:"location"`
 	Pool     string        `v:"pool"`
 	ATP      int64         `v:"atp"`
-	BidPrice state.Decimal `v:"bid_price"`
+	BidPrice state.Decimal `v:"bid_price"` // the opportunity cost of taking one unit from this pool
 }
 
 func (o *Operator) answerBidPrices(r operators.Reader, _ *operators.NoQuestion) (*BidPricesAnswer, error) {

@@ -132,12 +132,12 @@ type StockPlace struct {
 	Location    string        `v:"location"`
 	Pool        string        `v:"pool"`
 	OnHand      int64         `v:"on_hand"`
-	Reserved    int64         `v:"reserved"`
+	Reserved    int64         `v:"reserved"` // the reserved units
 	Withheld    int64         `v:"withheld"`
 	InTransit   int64         `v:"in_transit"`
 	SafetyStock int64         `v:"safety_stock"`
 	ATP         int64         `v:"atp"`
-	Confidence  state.Decimal `v:"confidence"`
+	Confidence  state.Decimal `v:"confidence"`                                // the confidence in the stock figure, from 0 to 1
 	Counted     state.Time    `v:"counted"`                                   // event time of the last count
 	Described   bool          `v:"described"`                                 // reference data know the location
 	Distance    int64         `v:"distance_m"`                                // metres; -1 if not asked or not known
@@ -145,7 +145,7 @@ type StockPlace struct {
 	Missing     int64         `v:"missing" since:"feature.ShelfObservations"` // not promised, because their tags are not seen
 	Deficit     int64         `v:"deficit" since:"feature.Deficits"`          // taken beyond the book; additions settle it first
 
-	Hours *PlaceHours `v:"hours" since:"feature.DeliveryServices" rare:"true"` // of a described location
+	Hours *PlaceHours `v:"hours" since:"feature.DeliveryServices" rare:"true"` // the opening state, if master data has the location
 
 	NotFound  int64 `v:"not_found" since:"feature.UnfoundUnits" rare:"true"` // not promised, because the location could not find them for an order
 	IsDeleted bool  `v:"deleted" since:"feature.UnfitPlaces" rare:"true"`    // the location is deleted, so it promises nothing

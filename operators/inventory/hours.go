@@ -12,8 +12,8 @@ import (
 
 // PlaceHours says whether a location is open at the time that a question is about.
 type PlaceHours struct {
-	Open      bool       `v:"open"`
-	Timezone  string     `v:"timezone"`
+	Open      bool       `v:"open"`       // whether the location is open
+	Timezone  string     `v:"timezone"`   // the location's time zone
 	LocalTime string     `v:"local_time"` // as 2026-11-20T09:30+08:00
 	OpensAt   state.Time `v:"opens_at"`   // set if it is closed
 	ClosesAt  state.Time `v:"closes_at"`  // set if it is open, unless it never closes

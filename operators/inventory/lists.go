@@ -41,11 +41,11 @@ type StockItem struct {
 	SKU       string     `v:"sku"`
 	Locations int64      `v:"locations"` // in the sums
 	OnHand    int64      `v:"on_hand"`
-	Reserved  int64      `v:"reserved"`
+	Reserved  int64      `v:"reserved"` // the reserved units
 	Withheld  int64      `v:"withheld"`
 	InTransit int64      `v:"in_transit"`
 	ATP       int64      `v:"atp"`
-	Decimals  int64      `v:"decimals"` // of the quantities
+	Decimals  int64      `v:"decimals"` // the quantities' decimal places
 	Changed   state.Time `v:"changed"`  // event time of the last movement or count
 }
 
@@ -133,8 +133,8 @@ func (o *Operator) readDecimals(r operators.Reader) int64 {
 
 // ReceiptItem is a stock.received in a list.
 type ReceiptItem struct {
-	Document string     `v:"document"`
-	Time     state.Time `v:"time"`
+	Document string     `v:"document"` // the delivery's number
+	Time     state.Time `v:"time"`     // when the goods were received
 	Location string     `v:"location"`
 	Pool     string     `v:"pool"` // as the event named it
 	SKU      string     `v:"sku"`
@@ -157,16 +157,16 @@ func (o *Operator) addReceiptItems(r operators.Reader, to operators.Listing) {
 
 // TransferItem is one SKU of a transfer in a list.
 type TransferItem struct {
-	Document string     `v:"document"`
-	Time     state.Time `v:"time"` // of its first event; not known of one that began below feature level 6
-	State    string     `v:"state"`
+	Document string     `v:"document"` // the transfer's number
+	Time     state.Time `v:"time"`     // the time of the first event; unknown if the transfer began below feature level 6
+	State    string     `v:"state"`    // how far the transfer has progressed
 	SKU      string     `v:"sku"`
-	From     string     `v:"from"` // of its first consignment
-	To       string     `v:"to"`
-	Sent     int64      `v:"sent"`
-	Received int64      `v:"received"`
+	From     string     `v:"from"`     // the sender of the first consignment
+	To       string     `v:"to"`       // the receiving location
+	Sent     int64      `v:"sent"`     // the units that were sent
+	Received int64      `v:"received"` // the units that were received
 	Decimals int64      `v:"decimals"`
-	Arrives  state.Time `v:"arrives"`
+	Arrives  state.Time `v:"arrives"` // when the units are expected
 }
 
 func (o *Operator) addTransferItems(r operators.Reader, to operators.Listing) {

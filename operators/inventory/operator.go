@@ -374,5 +374,5 @@ type Unmet struct {
 	Day       string `v:"day"`       // the location's calendar day, as 2026-11-20
 	Customers int64  `v:"customers"` // known ones, each once
 	Anonymous int64  `v:"anonymous"` // enquiries without an identifier
-	Units     int64  `v:"units"`
+	Units     int64  `v:"units"`     // the units that were wanted, but not available
 }

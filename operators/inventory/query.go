@@ -40,9 +40,9 @@ type Position struct {
 // name, or by distance with the unknown ones last.
 type StockAnswer struct {
 	SKU     string          `v:"sku"`
-	Places  []StockPlace    `v:"places"`
-	Inbound []event.Inbound `v:"inbound"`
-	Unmet   []Unmet         `v:"unmet"` // latest day first, at most [MaxUnmet]
+	Places  []StockPlace    `v:"places"`  // the stock in each pool
+	Inbound []event.Inbound `v:"inbound"` // the expected supply
+	Unmet   []Unmet         `v:"unmet"`   // latest day first, at most [MaxUnmet]
 
 	At state.Time `v:"at" since:"feature.DeliveryServices" rare:"true"` // the time of the places' hours, if the question names a time or selects places
 

@@ -25,7 +25,7 @@ type AvailabilityQuestion struct {
 // Availability answers an [AvailabilityQuestion].
 type Availability struct {
 	SKU       string        `v:"sku"`
-	ATP       int64         `v:"atp"`       // of all the locations together
+	ATP       int64         `v:"atp"`       // the units available to promise at all the locations together
 	Stocked   int64         `v:"stocked"`   // how many of them can promise anything
 	Locations []LocationATP `v:"locations"` // those that were named, in their order
 

@@ -42,13 +42,13 @@ func (o *Allocation) Lists() []operators.List {
 // OrderItem is an order in a list.
 type OrderItem struct {
 	Order    string        `v:"order"`
-	Placed   state.Time    `v:"placed"`
+	Placed   state.Time    `v:"placed"` // when the order was placed
 	States   []string      `v:"states"` // that some of its units are in
 	Channel  string        `v:"channel"`
 	Location string        `v:"location"`  // where it was placed
 	ServedBy []string      `v:"served_by"` // the locations that hold or have sent its goods
-	Lines    int64         `v:"lines"`
-	Amount   state.Decimal `v:"amount"` // as ordered. From feature.WideSums on it fits, and older nodes read nothing wider
+	Lines    int64         `v:"lines"`     // the number of lines
+	Amount   state.Decimal `v:"amount"`    // as ordered. From feature.WideSums on it fits, and older nodes read nothing wider
 	Currency string        `v:"currency"`
 
 	Risks []string `v:"risks" since:"feature.Deadlines" rare:"true"` // why it needs a person
@@ -204,13 +204,13 @@ const outcomeDecided = "decided"
 
 // DecisionItem is a decision in a list.
 type DecisionItem struct {
-	ID       string        `v:"id"`
+	ID       string        `v:"id"`   // the decision's id
 	Time     state.Time    `v:"time"` // log time
 	Order    string        `v:"order"`
 	Attempt  int64         `v:"attempt"`
 	Outcome  string        `v:"outcome"` // decided or failed
 	Chosen   []string      `v:"chosen"`  // locations
-	Cost     state.Decimal `v:"cost"`
+	Cost     state.Decimal `v:"cost"`    // the total cost of the chosen plan
 	Currency string        `v:"currency"`
 	Because  string        `v:"because"`
 }

@@ -130,8 +130,8 @@ type DecisionQuestion struct {
 // DecisionState answers a [DecisionQuestion].
 type DecisionState struct {
 	Order    string                        `v:"order"`
-	Decision explanation.DecisionRow       `v:"decision"`
-	Lines    []explanation.LineExplanation `v:"lines"`
+	Decision explanation.DecisionRow       `v:"decision"` // the decision
+	Lines    []explanation.LineExplanation `v:"lines"`    // the explanation of each line
 
 	WhyNot *explanation.WhyNot `v:"why_not" since:"feature.PlaceSearch" rare:"true"` // if the question names a location
 }
@@ -186,12 +186,12 @@ type ReservationQuestion struct {
 // ReservationState answers a [ReservationQuestion].
 type ReservationState struct {
 	Reservation string                    `v:"reservation"`
-	Owner       string                    `v:"owner"`
-	State       string                    `v:"state"` // deciding, reserved, taken_over, expired, cancelled or failed
-	Expires     state.Time                `v:"expires"`
-	Complete    bool                      `v:"complete"` // every unit is reserved or taken over
-	Lines       []ReservedLine            `v:"lines"`
-	Decisions   []explanation.DecisionRow `v:"decisions"`
+	Owner       string                    `v:"owner"`     // who made the reservation
+	State       string                    `v:"state"`     // deciding, reserved, taken_over, expired, cancelled or failed
+	Expires     state.Time                `v:"expires"`   // when the reservation expires
+	Complete    bool                      `v:"complete"`  // every unit is reserved or taken over
+	Lines       []ReservedLine            `v:"lines"`     // the reservation's lines
+	Decisions   []explanation.DecisionRow `v:"decisions"` // the reservation's decisions
 }
 
 // ReservedLine is one line of a reservation.
@@ -199,10 +199,10 @@ type ReservedLine struct {
 	Line      int64        `v:"line"`
 	SKU       string       `v:"sku"`
 	Quantity  int64        `v:"quantity"`
-	Reserved  int64        `v:"reserved"`
-	TakenOver int64        `v:"taken_over"`
-	Failed    int64        `v:"failed"`
-	Parts     []event.Part `v:"parts"`
+	Reserved  int64        `v:"reserved"`   // the units that are still reserved
+	TakenOver int64        `v:"taken_over"` // the units that orders have taken over
+	Failed    int64        `v:"failed"`     // the units that could not be reserved
+	Parts     []event.Part `v:"parts"`      // the reserved units, by location
 }
 
 func (o *reader) answerReservation(r operators.Reader, q *ReservationQuestion) (*ReservationState, error) {

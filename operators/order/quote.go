@@ -46,11 +46,11 @@ type QuoteAnswer struct {
 
 // Quote is the decision that an order would get.
 type Quote struct {
-	Outcome    string              `v:"outcome"` // allocated, backordered, partial or failed
-	At         state.Time          `v:"at"`
-	Lines      []event.DecidedLine `v:"lines"`
-	Deliveries []event.Delivery    `v:"deliveries"`
-	Cost       event.Cost          `v:"cost"`
+	Outcome    string              `v:"outcome"`    // allocated, backordered, partial or failed
+	At         state.Time          `v:"at"`         // when the quote was made
+	Lines      []event.DecidedLine `v:"lines"`      // how each line would be allocated
+	Deliveries []event.Delivery    `v:"deliveries"` // the deliveries that would be planned
+	Cost       event.Cost          `v:"cost"`       // the cost of the plan
 	Because    string              `v:"because"`
 	Policy     event.PolicyRef     `v:"policy"`
 }

@@ -151,11 +151,11 @@ type Question struct {
 // Answer is the policy in force, its shadow and, if asked for, the kept versions,
 // newest first.
 type Answer struct {
-	Current event.Policy   `v:"current"`
-	History []event.Policy `v:"history"`
-	Shadow  *ShadowState   `v:"shadow"` // none: nothing is compared
+	Current event.Policy   `v:"current"` // the active version
+	History []event.Policy `v:"history"` // the earlier versions
+	Shadow  *ShadowState   `v:"shadow"`  // none: nothing is compared
 
-	HoldOutPeriods []event.HoldOutPeriod `v:"hold_out_periods" since:"feature.HoldOuts" rare:"true"` // of the actions policy: those that have ended, then those that run
+	HoldOutPeriods []event.HoldOutPeriod `v:"hold_out_periods" since:"feature.HoldOuts" rare:"true"` // the actions policy's hold-out periods: those that have ended, then those that run
 }
 
 func (o *Operator) queryPolicy(r operators.Reader, q *Question) (*Answer, error) {

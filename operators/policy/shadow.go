@@ -27,12 +27,12 @@ const KeptDifferences = 100
 // Counts compares the shadow's decisions with the real ones. Each policy computes its own
 // costs.
 type Counts struct {
-	Compared  int64 `v:"compared"`
-	Different int64 `v:"different"` // other goods or other places
-	FillsMore int64 `v:"fills_more"`
-	FillsLess int64 `v:"fills_less"`
-	Cheaper   int64 `v:"cheaper"` // of those that fill as much
-	Dearer    int64 `v:"dearer"`
+	Compared  int64 `v:"compared"`   // the number of compared decisions
+	Different int64 `v:"different"`  // other goods or other places
+	FillsMore int64 `v:"fills_more"` // the decisions in which the shadow policy allocates more units
+	FillsLess int64 `v:"fills_less"` // the decisions in which the shadow policy allocates fewer units
+	Cheaper   int64 `v:"cheaper"`    // the decisions in which the shadow policy allocates as many units, and costs less
+	Dearer    int64 `v:"dearer"`     // the decisions in which the shadow policy costs more
 }
 
 // Difference is an order that the shadow would have decided differently.
@@ -43,14 +43,14 @@ type Difference struct {
 	Time    state.Time   `v:"time"`    // log time
 	Version int64        `v:"version"` // in force
 	Wanted  int64        `v:"wanted"`  // units
-	Chosen  event.Choice `v:"chosen"`
-	Instead event.Choice `v:"instead"`
+	Chosen  event.Choice `v:"chosen"`  // the active policy's choice
+	Instead event.Choice `v:"instead"` // the shadow policy's choice
 }
 
 // ShadowState is a shadow with its results.
 type ShadowState struct {
-	Policy      event.Policy `v:"policy"`
-	Counts      Counts       `v:"counts"`
+	Policy      event.Policy `v:"policy"`      // the shadow policy
+	Counts      Counts       `v:"counts"`      // how its decisions compare with those of the active policy
 	Differences []Difference `v:"differences"` // newest first
 }
 

@@ -14,7 +14,7 @@ import (
 // ProposalItem is a proposal whose condition lasts.
 type ProposalItem struct {
 	SKU      string `v:"sku"`
-	Kind     string `v:"kind"`
+	Kind     string `v:"kind"`     // what is proposed
 	Location string `v:"location"` // that it is made for; empty for a price
 	Pool     string `v:"pool"`
 	From     string `v:"from"`     // the location that a transfer takes from
@@ -24,10 +24,10 @@ type ProposalItem struct {
 	Because  string `v:"because"`
 
 	Confidence string           `v:"confidence"` // low, medium or high; empty if none is stated
-	Stake      state.Decimal    `v:"stake"`
+	Stake      state.Decimal    `v:"stake"`      // the amount at stake
 	Currency   string           `v:"currency"`
-	State      string           `v:"state"` // open, accepted or declined; empty if it is on no worklist, and so can't be answered
-	Answer     *worklist.Answer `v:"answer"`
+	State      string           `v:"state"`  // open, accepted or declined; empty if it is on no worklist, and so can't be answered
+	Answer     *worklist.Answer `v:"answer"` // the response to the proposal, if any
 }
 
 func describeProposals(read func(operators.Reader, operators.Listing)) []operators.List {

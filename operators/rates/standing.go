@@ -135,16 +135,16 @@ func (o *Acceptance) isStore(r operators.Reader) bool {
 // PlaceScores are the scores of a place with their terms.
 type PlaceScores struct {
 	Location     string          `v:"location"`
-	Enabled      bool            `v:"enabled"` // whether the policy is on; otherwise nothing follows from the scores
-	Service      state.Decimal   `v:"service"`
-	ServiceBar   state.Decimal   `v:"service_bar"`
-	RanksLast    bool            `v:"ranks_last"` // as a source of orders, and no offer points to it
-	Execution    state.Decimal   `v:"execution"`  // 1 if it is no store
-	ExecutionBar state.Decimal   `v:"execution_bar"`
-	Alert        string          `v:"alert"` // the id of its execution alert, until it has recovered
+	Enabled      bool            `v:"enabled"`       // whether the policy is on; otherwise nothing follows from the scores
+	Service      state.Decimal   `v:"service"`       // the service score
+	ServiceBar   state.Decimal   `v:"service_bar"`   // the threshold of the service score
+	RanksLast    bool            `v:"ranks_last"`    // as a source of orders, and no offer points to it
+	Execution    state.Decimal   `v:"execution"`     // 1 if it is no store
+	ExecutionBar state.Decimal   `v:"execution_bar"` // the threshold of the execution score
+	Alert        string          `v:"alert"`         // the id of its execution alert, until it has recovered
 	Policy       event.PolicyRef `v:"policy"`
 
-	ServiceTerms   []event.ScoreTerm `v:"service_terms"`
+	ServiceTerms   []event.ScoreTerm `v:"service_terms"`   // the terms of the service score
 	ExecutionTerms []event.ScoreTerm `v:"execution_terms"` // none if it is no store
 }
 

@@ -222,7 +222,7 @@ type TagStatus struct {
 	Zone     string     `v:"zone"`
 	Present  bool       `v:"present"` // fixed readers see it there
 	Time     state.Time `v:"time"`    // since when it is present, or else when it was last seen
-	Sold     bool       `v:"sold"`
+	Sold     bool       `v:"sold"`    // whether the tagged unit is sold
 }
 
 func (o *Tag) queryStatus(r operators.Reader, _ *operators.NoQuestion) (*TagStatus, error) {

@@ -31,15 +31,15 @@ func (o *Contacts) Lists() []operators.List {
 // ContactItem is a service contact in a list. Of one that has ended, only the first four fields are kept.
 type ContactItem struct {
 	Contact string     `v:"contact"`
-	Time    state.Time `v:"time"` // of its newest event
-	State   string     `v:"state"`
+	Time    state.Time `v:"time"`  // the time of the contact's newest event
+	State   string     `v:"state"` // how far the contact has been handled
 	Agent   string     `v:"agent"`
-	Kind    string     `v:"kind"`
+	Kind    string     `v:"kind"` // the kind of request
 	Medium  string     `v:"medium"`
 	Skill   string     `v:"skill"`
 	Order   string     `v:"order"`
 
-	Source string `v:"source" since:"feature.ContactTransfers" rare:"true"` // of its event, if it has no case
+	Source string `v:"source" since:"feature.ContactTransfers" rare:"true"` // the source of the contact's event, if it has no case
 }
 
 func (o *Contacts) addContactItems(r operators.Reader, to operators.Listing) {

@@ -21,44 +21,44 @@ type OverviewQuestion struct {
 
 // Overview is the supervisor's view.
 type Overview struct {
-	Enabled  bool  `v:"enabled"`
-	Waiting  int64 `v:"waiting"`
-	Load     int64 `v:"load"`     // contacts that are with agents
-	Capacity int64 `v:"capacity"` // of the available agents
-	Handled  int64 `v:"handled"`
-	Resolved int64 `v:"resolved"`
-	LedSales int64 `v:"led_sales"`
-	Unserved int64 `v:"unserved"` // ended unresolved, with neither agent nor robot
+	Enabled  bool  `v:"enabled"`   // whether service routing is enabled
+	Waiting  int64 `v:"waiting"`   // the number of queued contacts
+	Load     int64 `v:"load"`      // contacts that are with agents
+	Capacity int64 `v:"capacity"`  // the total capacity of the available agents
+	Handled  int64 `v:"handled"`   // the number of contacts that agents have handled
+	Resolved int64 `v:"resolved"`  // the number of contacts that agents have resolved
+	LedSales int64 `v:"led_sales"` // the number of sales that followed a contact
+	Unserved int64 `v:"unserved"`  // ended unresolved, with neither agent nor robot
 
-	RobotHandled  int64 `v:"robot_handled"`
-	RobotResolved int64 `v:"robot_resolved"`
+	RobotHandled  int64 `v:"robot_handled"`  // the number of contacts that the bot has handled
+	RobotResolved int64 `v:"robot_resolved"` // the number of contacts that the bot has resolved
 
-	Groups []GroupLine `v:"groups"`
-	Agents []AgentLine `v:"agents"`
-	Next   string      `v:"next"` // the agent that the next page begins with
+	Groups []GroupLine `v:"groups"` // the skill groups
+	Agents []AgentLine `v:"agents"` // the agents
+	Next   string      `v:"next"`   // the agent that the next page begins with
 
 	GroupsLeftOut bool `v:"groups_left_out" since:"feature.SteppedScans" rare:"true"` // there are more than 1,000 skill groups
 }
 
 // GroupLine describes a skill group. An agent counts in each of their groups.
 type GroupLine struct {
-	Skill       string     `v:"skill"` // empty: all agents, and the contacts that any of them may take
-	Available   int64      `v:"available"`
-	Load        int64      `v:"load"`
-	Capacity    int64      `v:"capacity"`
-	Waiting     int64      `v:"waiting"`
-	LongestWait state.Time `v:"longest_wait_us"`
+	Skill       string     `v:"skill"`           // empty: all agents, and the contacts that any of them may take
+	Available   int64      `v:"available"`       // the number of available agents
+	Load        int64      `v:"load"`            // the number of assigned contacts
+	Capacity    int64      `v:"capacity"`        // the number of contacts that the agents can handle at once
+	Waiting     int64      `v:"waiting"`         // the number of queued contacts
+	LongestWait state.Time `v:"longest_wait_us"` // how long the oldest queued contact has waited
 }
 
 // AgentLine describes an agent in the overview.
 type AgentLine struct {
 	Agent    string `v:"agent"`
-	Status   string `v:"status"` // available, suspended or away
-	Load     int64  `v:"load"`
-	Capacity int64  `v:"capacity"`
-	Handled  int64  `v:"handled"`
-	Resolved int64  `v:"resolved"`
-	LedSales int64  `v:"led_sales"`
+	Status   string `v:"status"`    // available, suspended or away
+	Load     int64  `v:"load"`      // the number of contacts that are assigned to the agent
+	Capacity int64  `v:"capacity"`  // the number of contacts that the agent can handle at once
+	Handled  int64  `v:"handled"`   // the number of contacts that the agent has handled
+	Resolved int64  `v:"resolved"`  // the number of contacts that the agent has resolved
+	LedSales int64  `v:"led_sales"` // the number of sales that followed the agent's contacts
 }
 
 // maxGroupLines bounds an overview, since contacts may name any skill.
@@ -138,16 +138,16 @@ type AgentQuestion struct {
 // AgentView describes an agent.
 type AgentView struct {
 	Agent    string        `v:"agent"`
-	Status   string        `v:"status"` // available, suspended or away
-	Reason   string        `v:"reason"`
-	Updated  state.Time    `v:"updated"`
-	Skills   []string      `v:"skills"`
-	Load     int64         `v:"load"`
-	Capacity int64         `v:"capacity"`
-	Handled  int64         `v:"handled"`
-	Resolved int64         `v:"resolved"`
-	LedSales int64         `v:"led_sales"`
-	Contacts []ContactLine `v:"contacts"` // the oldest first
+	Status   string        `v:"status"`    // available, suspended or away
+	Reason   string        `v:"reason"`    // the reason that the agent gave for the status
+	Updated  state.Time    `v:"updated"`   // when the status last changed
+	Skills   []string      `v:"skills"`    // the agent's skills
+	Load     int64         `v:"load"`      // the number of contacts that are assigned to the agent
+	Capacity int64         `v:"capacity"`  // the number of contacts that the agent can handle at once
+	Handled  int64         `v:"handled"`   // the number of contacts that the agent has handled
+	Resolved int64         `v:"resolved"`  // the number of contacts that the agent has resolved
+	LedSales int64         `v:"led_sales"` // the number of sales that followed the agent's contacts
+	Contacts []ContactLine `v:"contacts"`  // the oldest first
 
 	Suspended bool `v:"suspended" since:"feature.ContactTransfers" rare:"true"` // also while they are away
 }
@@ -155,8 +155,8 @@ type AgentView struct {
 // ContactLine is a contact that an agent has.
 type ContactLine struct {
 	Contact  string     `v:"contact"`
-	Assigned state.Time `v:"assigned"`
-	Expires  state.Time `v:"expires"`
+	Assigned state.Time `v:"assigned"` // when the contact was assigned
+	Expires  state.Time `v:"expires"`  // when the contact times out
 }
 
 func (o *Desk) queryAgent(r operators.Reader, q *AgentQuestion) (*AgentView, error) {

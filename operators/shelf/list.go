@@ -123,34 +123,34 @@ const (
 
 // Page is a part of the items or of the differences.
 type Page struct {
-	TotalItems       int64              `v:"total_items"`
-	TotalDifferences int64              `v:"total_differences"`
-	Items            []event.ShelfItem  `v:"items"`
-	Differences      []event.Difference `v:"differences"`
-	Next             string             `v:"next"` // empty: the last page
+	TotalItems       int64              `v:"total_items"`       // the number of items on all pages
+	TotalDifferences int64              `v:"total_differences"` // the number of differences on all pages
+	Items            []event.ShelfItem  `v:"items"`             // this page's items
+	Differences      []event.Difference `v:"differences"`       // this page's differences
+	Next             string             `v:"next"`              // empty: the last page
 }
 
 // ShelfAnswer is a location as it is now.
 type ShelfAnswer struct {
 	Location string `v:"location"`
-	Page     Page   `v:"page"`
+	Page     Page   `v:"page"` // one page of the location's items and differences
 }
 
 // CountAnswer is a session and what it found.
 type CountAnswer struct {
-	Count Count `v:"count"`
-	Page  Page  `v:"page"`
+	Count Count `v:"count"` // the count session
+	Page  Page  `v:"page"`  // one page of the count's items and differences
 }
 
 // Count is the state of a session.
 type Count struct {
-	Session  string     `v:"session"`
-	Status   string     `v:"status"`
+	Session  string     `v:"session"` // the count session's id
+	Status   string     `v:"status"`  // how far the count has progressed
 	Location string     `v:"location"`
-	Zones    []string   `v:"zones"`
-	Readers  []string   `v:"readers"`
-	Started  state.Time `v:"started"`
-	Ended    state.Time `v:"ended"`
+	Zones    []string   `v:"zones"`   // the counted zones
+	Readers  []string   `v:"readers"` // the readers that take part
+	Started  state.Time `v:"started"` // when the count started
+	Ended    state.Time `v:"ended"`   // when the count ended
 
 	Tags         int64 `v:"tags"`         // each once
 	Unidentified int64 `v:"unidentified"` // tags with neither a GTIN nor a tag fact

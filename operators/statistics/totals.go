@@ -31,7 +31,7 @@ type TotalsQuestion struct {
 // TotalsAnswer answers a [TotalsQuestion], outcomes in alphabetical order.
 type TotalsAnswer struct {
 	Currency string  `v:"currency"`
-	Outcomes []Total `v:"outcomes"`
+	Outcomes []Total `v:"outcomes"` // the totals by outcome
 }
 
 func (o *Totals) answerTotals(r operators.Reader, q *TotalsQuestion) (*TotalsAnswer, error) {
@@ -49,11 +49,11 @@ func (o *Totals) answerTotals(r operators.Reader, q *TotalsQuestion) (*TotalsAns
 
 // Total is the sum of one outcome. Units are [event.WholeUnits].
 type Total struct {
-	Outcome   string            `v:"outcome"`
-	Documents int64             `v:"documents"`
-	Lines     int64             `v:"lines"`
-	Units     int64             `v:"units"`
-	Amount    state.WideDecimal `v:"amount"`
+	Outcome   string            `v:"outcome"`                               // what happened to the units
+	Documents int64             `v:"documents"`                             // the number of orders or receipts
+	Lines     int64             `v:"lines"`                                 // the number of lines
+	Units     int64             `v:"units"`                                 // the number of units
+	Amount    state.WideDecimal `v:"amount"`                                // the value of the units
 	Changed   state.Time        `v:"changed" since:"feature.TotalsChanged"` // log time of the last document
 }
 

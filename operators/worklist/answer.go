@@ -25,10 +25,10 @@ const (
 
 // Answer keeps the proposals of a subject off the list for a time.
 type Answer struct {
-	Outcome string     `v:"outcome"`
+	Outcome string     `v:"outcome"` // the response to the proposal
 	Staff   string     `v:"staff"`
-	Reason  string     `v:"reason"`
-	Until   state.Time `v:"until"` // when the proposal is open again, if its condition lasts
+	Reason  string     `v:"reason"` // the reason that the employee gave
+	Until   state.Time `v:"until"`  // when the proposal is open again, if its condition lasts
 
 	Quantity int64 `v:"quantity" since:"feature.PlannedQuantities" rare:"true"` // accepted in place of what is proposed, for all pools together
 	Proposed int64 `v:"proposed" since:"feature.PlannedQuantities" rare:"true"` // what this pool's proposal said when it was accepted as it stood

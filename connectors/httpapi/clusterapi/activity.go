@@ -20,14 +20,14 @@ type activityInput struct {
 
 type activityBody struct {
 	Node        string          `json:"node"`
-	StepSeconds int             `json:"step_seconds"`
+	StepSeconds int             `json:"step_seconds"` // the seconds between two data points
 	Points      []activityPoint `json:"points" doc:"data points since the node started, oldest first"`
 
 	Resources []resourcePoint `json:"resources,omitempty" doc:"this node's resource usage, oldest first; returned only if the token may read /v1/cluster"`
 }
 
 type resourcePoint struct {
-	Time              time.Time `json:"time"`
+	Time              time.Time `json:"time"` // the time of the data point
 	BusyCores         float64   `json:"busy_cores" doc:"CPU time of the process, in seconds per second"`
 	Cores             float64   `json:"cores" doc:"CPU cores that the process may use"`
 	MemoryBytes       int64     `json:"memory_bytes,omitempty" doc:"resident memory; absent if the operating system does not report it"`

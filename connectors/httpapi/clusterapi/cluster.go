@@ -25,7 +25,7 @@ func (a *adminAPI) addPlacementRoutes(r *route.Router) {
 }
 
 type initAnswerBody struct {
-	Formed bool `json:"formed"`
+	Formed bool `json:"formed"` // whether the cluster was formed
 }
 
 type transferInput struct {

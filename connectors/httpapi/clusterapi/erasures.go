@@ -31,7 +31,7 @@ func AddErasureRoutes(r *route.Router, cluster connectors.Cluster) {
 // ErasuresBody is each replica's progress with the latest erasure.
 type ErasuresBody struct {
 	Done     bool          `json:"done" doc:"whether every replica is reachable and has purged its files since the last erasure"`
-	Replicas []erasureBody `json:"replicas"`
+	Replicas []erasureBody `json:"replicas"` // the progress of erasures on each replica
 }
 
 type erasureBody struct {

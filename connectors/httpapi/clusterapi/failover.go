@@ -34,9 +34,9 @@ type SwitchAnswerBody struct {
 	Done     bool                 `json:"done" doc:"false while the switch is running; the other fields are then absent"`
 	Cluster  string               `json:"kafka_cluster,omitempty" doc:"id of the Kafka cluster that the nodes reach"`
 	Groups   []int                `json:"groups,omitempty" doc:"groups whose delivery moves to that cluster"`
-	Inputs   []ResumedInputBody   `json:"inputs,omitempty"`
-	Outputs  []ComparedOutputBody `json:"outputs,omitempty"`
-	Warnings []string             `json:"warnings,omitempty"`
+	Inputs   []ResumedInputBody   `json:"inputs,omitempty"`   // where each input partition resumes
+	Outputs  []ComparedOutputBody `json:"outputs,omitempty"`  // how each output topic compares with the mirror
+	Warnings []string             `json:"warnings,omitempty"` // the risks of the switch
 }
 
 // ResumedInputBody is a [connectors.ResumedInput].
@@ -70,14 +70,14 @@ type GapRequestBody struct {
 
 // GapAnswerBody is the response of POST /v1/cluster/accept-gap.
 type GapAnswerBody struct {
-	Gaps []GapBody `json:"gaps"`
+	Gaps []GapBody `json:"gaps"` // the gaps in the input topics
 }
 
 // GapBody is a [connectors.Gap].
 type GapBody struct {
 	Topic         string `json:"topic"`
 	Partition     int32  `json:"partition"`
-	Reason        string `json:"reason" enum:"retention,topic_recreated"`
+	Reason        string `json:"reason" enum:"retention,topic_recreated"` // why the records are missing
 	From          int64  `json:"from" doc:"first offset that was not read"`
 	Resume        int64  `json:"resume" doc:"offset at which reading continues"`
 	HasOldRecords bool   `json:"old_records,omitempty" doc:"the new partition begins with a record that may already have been applied"`

@@ -28,7 +28,7 @@ type repairAnswerBody struct {
 }
 
 type clockAnswerBody struct {
-	Groups []clockChangeBody `json:"groups"`
+	Groups []clockChangeBody `json:"groups"` // the change in each Raft group
 }
 
 type clockChangeBody struct {
@@ -76,7 +76,7 @@ type skipInput struct {
 }
 
 type skipAnswerBody struct {
-	Skipped bool `json:"skipped"`
+	Skipped bool `json:"skipped"` // whether the entry was skipped
 }
 
 func (a *adminAPI) skipMessage(ctx context.Context, in *skipInput) (*route.Response[skipAnswerBody], error) {

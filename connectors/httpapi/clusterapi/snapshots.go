@@ -28,32 +28,32 @@ func (a *adminAPI) addSnapshotRoutes(r *route.Router) {
 
 // SnapshotBody is the JSON form of [connectors.Snapshot].
 type SnapshotBody struct {
-	ID           string             `json:"id"`
-	Cluster      string             `json:"cluster"`
-	Incarnation  uint64             `json:"incarnation"`
-	Topology     string             `json:"topology"`
-	FeatureLevel int                `json:"feature_level"`
-	Version      string             `json:"version"`
-	Shards       int                `json:"shards"`
-	Clock        string             `json:"clock" enum:"wall,replay"`
+	ID           string             `json:"id"`                       // the snapshot's id
+	Cluster      string             `json:"cluster"`                  // the cluster's name
+	Incarnation  uint64             `json:"incarnation"`              // the cluster's incarnation, which changes with each restore
+	Topology     string             `json:"topology"`                 // the topology's name
+	FeatureLevel int                `json:"feature_level"`            // the feature level of the snapshot
+	Version      string             `json:"version"`                  // the program's version
+	Shards       int                `json:"shards"`                   // the number of shards
+	Clock        string             `json:"clock" enum:"wall,replay"` // the cluster's clock
 	LatenessUS   int64              `json:"lateness_us" doc:"allowed lateness of watermarks, in microseconds"`
 	Fingerprint  string             `json:"fingerprint" doc:"fingerprint of the pseudonym key"`
 	Origin       string             `json:"origin,omitempty" doc:"distinguishes the cluster from other clusters with the same name"`
 	ManifestKey  []byte             `json:"manifest_key,omitempty" doc:"secret that authenticates a backup of this snapshot; returned only when the snapshot is taken"`
-	Groups       []snapshotPartBody `json:"groups"`
+	Groups       []snapshotPartBody `json:"groups"` // each Raft group's part of the snapshot
 }
 
 type snapshotPartBody struct {
 	Group   int                `json:"group"`
 	Node    string             `json:"node" doc:"the node that has the files"`
 	Index   uint64             `json:"index" doc:"index of the last entry in the snapshot"`
-	Term    uint64             `json:"term"`
+	Term    uint64             `json:"term"` // the Raft term of the snapshot
 	LogTime time.Time          `json:"log_time,omitzero"`
 	Files   []snapshotFileBody `json:"files" doc:"empty while the files are being written"`
 }
 
 type snapshotFileBody struct {
-	Name string `json:"name"`
+	Name string `json:"name"` // the file's name
 	Size int64  `json:"size" doc:"in bytes"`
 }
 
@@ -69,7 +69,7 @@ type snapshotFileInput struct {
 }
 
 type droppedAnswerBody struct {
-	Dropped bool `json:"dropped"`
+	Dropped bool `json:"dropped"` // whether the snapshot was dropped
 }
 
 func (a *adminAPI) takeSnapshot(ctx context.Context, _ *struct{}) (*route.Response[SnapshotBody], error) {

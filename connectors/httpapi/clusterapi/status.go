@@ -42,7 +42,7 @@ type groupInput struct {
 }
 
 type shardsAnswerBody struct {
-	Shards []ShardBody `json:"shards"`
+	Shards []ShardBody `json:"shards"` // the shards
 }
 
 type readyInput struct {
@@ -56,8 +56,8 @@ type healthAnswer struct {
 }
 
 type healthBody struct {
-	Status string `json:"status" example:"ready"`
-	Reason string `json:"reason,omitempty"`
+	Status string `json:"status" example:"ready"` // the result of the check
+	Reason string `json:"reason,omitempty"`       // why the check failed
 }
 
 func (a *adminAPI) getCluster(ctx context.Context, _ *struct{}) (*route.Response[ClusterBody], error) {

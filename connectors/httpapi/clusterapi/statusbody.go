@@ -241,8 +241,8 @@ type InputBody struct {
 type ShardBody struct {
 	Shard  int    `json:"shard"`
 	Group  int    `json:"group"`
-	Index  uint64 `json:"index"`
-	Digest string `json:"digest"`
+	Index  uint64 `json:"index"`  // the log index that the digest reflects
+	Digest string `json:"digest"` // the digest of the shard's state
 }
 
 func clusterOf(s connectors.Status, nodes []connectors.NodeStatus, nodesErr error) ClusterBody {

@@ -40,7 +40,7 @@ type TopicBody struct {
 
 // TopicsBody lists topics by name.
 type TopicsBody struct {
-	Topics []TopicBody `json:"topics"`
+	Topics []TopicBody `json:"topics"` // the topics
 }
 
 type putTopicInput struct {
@@ -53,7 +53,7 @@ type removeTopicInput struct {
 }
 
 type topicRemovedBody struct {
-	Removed string `json:"removed"`
+	Removed string `json:"removed"` // the topic that was removed
 }
 
 func newTopicBody(t connectors.Topic) TopicBody {

@@ -26,9 +26,9 @@ import (
 // people.
 type Problem struct {
 	Type       string `json:"type,omitempty" doc:"for /v1/epcis endpoints: the EPCIS exception type"`
-	Title      string `json:"title"`
-	Status     int    `json:"status"`
-	Detail     string `json:"detail"`
+	Title      string `json:"title"`  // the text of the HTTP status
+	Status     int    `json:"status"` // the HTTP status code
+	Detail     string `json:"detail"` // what happened, and what to do
 	Code       string `json:"code" doc:"stable error code"`
 	Field      string `json:"field,omitempty" doc:"the invalid field of the request body, such as lines[2].quantity"`
 	DeadLetter string `json:"dead_letter,omitempty" doc:"id of the dead letter, if the event became one"`

@@ -40,29 +40,30 @@ type Actions struct {
 	Location string          `v:"location"` // where the trigger happened
 	Policy   event.PolicyRef `v:"policy"`
 	Awaits   bool            `v:"awaits"` // the contact history has not arrived yet, so nothing is allowed
-	Ranked   []Ranked        `v:"ranked"`
+	Ranked   []Ranked        `v:"ranked"` // the actions, best first
 }
 
 // Ranked is one candidate action.
 type Ranked struct {
 	Action  string            `v:"action"`
-	Allowed bool              `v:"allowed"`
-	Reason  string            `v:"reason"` // why it is not allowed
+	Allowed bool              `v:"allowed"` // whether the action may be taken now
+	Reason  string            `v:"reason"`  // why it is not allowed
 	Rule    string            `v:"rule"`
 	SKU     string            `v:"sku"`
-	To      event.Addressee   `v:"to"`
-	Message string            `v:"message"`
-	Facts   event.ActionFacts `v:"facts"`
-	Score   event.ActionScore `v:"score"`
+	To      event.Addressee   `v:"to"`      // who should act
+	Message string            `v:"message"` // the action as a human-readable sentence
+	Facts   event.ActionFacts `v:"facts"`   // the data behind the message
+	Score   event.ActionScore `v:"score"`   // the terms by which the action was ranked
 }
 
 // actionsBody asks for the actions of a customer.
 type actionsBody struct {
+	// An identifier of the customer.
 	Customer struct {
 		Type  string `json:"type" doc:"identifier type, such as phone or loyalty; use customer to look up a customer id"`
 		Value string `json:"value" doc:"the identifier in plain text; the node stores only its pseudonym"`
 	} `json:"customer"`
-	Context *occasion `json:"context,omitempty"`
+	Context *occasion `json:"context,omitempty"` // the situation in which the actions are requested
 }
 
 // occasion is the real or assumed trigger of a request for actions.
@@ -75,7 +76,7 @@ type occasion struct {
 	SKU      string `json:"sku,omitempty" doc:"the SKU that the trigger concerns"`
 	Case     string `json:"case,omitempty"`
 	Order    string `json:"order,omitempty"`
-	Reason   string `json:"reason,omitempty"`
+	Reason   string `json:"reason,omitempty"` // the reason for the request
 }
 
 // postActions ranks actions for a customer. It only reads, and alerts nobody.

@@ -48,27 +48,27 @@ type Customer struct {
 	Customer    string              `v:"customer"`    // customer id
 	Aliases     []string            `v:"aliases"`     // ids merged into this one
 	Identifiers []string            `v:"identifiers"` // type and the first six digits of the pseudonym
-	Value       event.CustomerValue `v:"value"`
-	Stages      []event.BrandStage  `v:"stages"`
-	Visits      int64               `v:"visits"`
-	Purchases   int64               `v:"purchases"` // days with a purchase
-	Presence    *event.Presence     `v:"presence"`  // current location, if known
-	Interests   []event.Interest    `v:"interests"` // strongest first
-	Bought      []event.Interest    `v:"bought"`    // newest first
-	Brands      []string            `v:"brands"`    // favourites
-	Tastes      []event.Taste       `v:"tastes"`
-	Cases       []string            `v:"cases"` // open ones
-	Consents    []event.Consent     `v:"consents"`
-	Traits      []event.Trait       `v:"traits"`
-	Segments    []string            `v:"segments"` // live or not, in the order of the policy
-	Media       []string            `v:"media"`    // by which they can be reached
-	FirstTouch  *event.Touch        `v:"first_touch"`
-	LastTouch   *event.Touch        `v:"last_touch"`
-	Timeline    []event.Fact        `v:"timeline"` // newest first
-	Next        Actions             `v:"next"`     // next best actions
+	Value       event.CustomerValue `v:"value"`       // the customer's value, tier and lifecycle phase
+	Stages      []event.BrandStage  `v:"stages"`      // the lifecycle phase with each brand
+	Visits      int64               `v:"visits"`      // the number of visits
+	Purchases   int64               `v:"purchases"`   // days with a purchase
+	Presence    *event.Presence     `v:"presence"`    // current location, if known
+	Interests   []event.Interest    `v:"interests"`   // strongest first
+	Bought      []event.Interest    `v:"bought"`      // newest first
+	Brands      []string            `v:"brands"`      // favourites
+	Tastes      []event.Taste       `v:"tastes"`      // the customer's preferences
+	Cases       []string            `v:"cases"`       // open ones
+	Consents    []event.Consent     `v:"consents"`    // the customer's consents
+	Traits      []event.Trait       `v:"traits"`      // the customer's traits
+	Segments    []string            `v:"segments"`    // live or not, in the order of the policy
+	Media       []string            `v:"media"`       // by which they can be reached
+	FirstTouch  *event.Touch        `v:"first_touch"` // the first marketing touch
+	LastTouch   *event.Touch        `v:"last_touch"`  // the latest marketing touch
+	Timeline    []event.Fact        `v:"timeline"`    // newest first
+	Next        Actions             `v:"next"`        // next best actions
 
-	Links      []customer.ShownLink `v:"links"` // at most 100: the refused ones, then the newest
-	LinksTotal int64                `v:"links_total"`
+	Links      []customer.ShownLink `v:"links"`       // at most 100: the refused ones, then the newest
+	LinksTotal int64                `v:"links_total"` // the number of links, including those that are not listed
 
 	PurchaseChance state.Decimal `v:"purchase_chance"` // 0 to 1: of at least one purchase in the next 30 days; 0 before the first purchase
 

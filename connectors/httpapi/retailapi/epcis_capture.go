@@ -46,12 +46,12 @@ func (in *captureInput) Resolve(ctx huma.Context) []error {
 
 // captureJob has always finished, because the request waits for it.
 type captureJob struct {
-	ID        string             `json:"captureID"`
-	Created   time.Time          `json:"createdAt"`
-	Finished  time.Time          `json:"finishedAt"`
-	Running   bool               `json:"running"`
-	Success   bool               `json:"success"`
-	Behaviour string             `json:"captureErrorBehaviour"`
+	ID        string             `json:"captureID"`             // the capture job's id
+	Created   time.Time          `json:"createdAt"`             // when the job started
+	Finished  time.Time          `json:"finishedAt"`            // when the job finished
+	Running   bool               `json:"running"`               // whether the job is still running
+	Success   bool               `json:"success"`               // whether all events were captured
+	Behaviour string             `json:"captureErrorBehaviour"` // what the job does with an invalid event
 	Errors    []*problem.Problem `json:"errors" doc:"the first 100 errors"`
 }
 

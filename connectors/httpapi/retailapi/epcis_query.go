@@ -45,17 +45,18 @@ func (in *eventsInput) Resolve(ctx huma.Context) []error {
 }
 
 type queryDocument struct {
-	Context []string  `json:"@context"`
-	Type    string    `json:"type"`
-	Version string    `json:"schemaVersion"`
-	Created time.Time `json:"creationDate"`
-	Body    struct {
+	Context []string  `json:"@context"`      // the JSON-LD context
+	Type    string    `json:"type"`          // the EPCIS document type
+	Version string    `json:"schemaVersion"` // the EPCIS version
+	Created time.Time `json:"creationDate"`  // when the document was created
+	// The query's results.
+	Body struct {
 		Results struct {
-			Name string `json:"queryName"`
+			Name string `json:"queryName" doc:"the query's name"`
 			Body struct {
-				Events []epcisEvent `json:"eventList"`
-			} `json:"resultsBody"`
-		} `json:"queryResults"`
+				Events []epcisEvent `json:"eventList" doc:"the matching events"`
+			} `json:"resultsBody" doc:"what the query found"`
+		} `json:"queryResults" doc:"the query and what it found"`
 	} `json:"epcisBody"`
 }
 

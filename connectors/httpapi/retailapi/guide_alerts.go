@@ -20,16 +20,16 @@ import (
 
 // GuideAlerts are the most urgent alerts of a store.
 type GuideAlerts struct {
-	Items []GuideAlert `json:"items" nullable:"false"`
+	Items []GuideAlert `json:"items" nullable:"false"` // the alerts
 	Total int          `json:"total" doc:"number of alerts that were ranked"`
 }
 
 // GuideAlert has the fields from which a client makes an alert's sentence.
 type GuideAlert struct {
-	ID    string    `json:"id"`
-	Time  time.Time `json:"time"`
+	ID    string    `json:"id"`   // the alert's id
+	Time  time.Time `json:"time"` // when the alert was raised
 	State string    `json:"state" enum:"open,acknowledged" doc:"an alert about a customer is listed until it has an outcome"`
-	About string    `json:"about" enum:"customer,stock,store"`
+	About string    `json:"about" enum:"customer,stock,store"` // what the alert is about
 	Kind  string    `json:"kind" doc:"the kind of stock alert, or the action of a customer alert"`
 	Staff string    `json:"staff,omitempty" doc:"the employee who handled the alert, or else the last employee notified"`
 

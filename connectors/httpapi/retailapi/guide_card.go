@@ -34,7 +34,7 @@ type GuideCard struct {
 	IsOwn    bool      `json:"own" doc:"whether the token's employee is the customer's dedicated associate, or was the last to serve the customer"`
 
 	AllowsAdvice bool           `json:"allows_advice" doc:"whether the customer consents to some marketing and has not opted out of profiling or automated decisions; if false, no items are returned"`
-	Consents     []GuideConsent `json:"consents" nullable:"false"`
+	Consents     []GuideConsent `json:"consents" nullable:"false"` // the customer's consents
 
 	Interests   []GuideInterest   `json:"interests" nullable:"false" doc:"items that the customer has viewed but not bought, the strongest interest first"`
 	Suggestions []GuideSuggestion `json:"suggestions" nullable:"false" doc:"other recommended items that are in stock at the location, the best first"`
@@ -42,17 +42,17 @@ type GuideCard struct {
 
 // GuideConsent is a consent or a refusal.
 type GuideConsent struct {
-	Purpose string    `json:"purpose"`
+	Purpose string    `json:"purpose"` // what the consent is for
 	Medium  string    `json:"medium,omitempty" doc:"absent if the consent covers all media"`
 	Brand   string    `json:"brand,omitempty" doc:"absent if the consent covers all brands"`
-	Granted bool      `json:"granted"`
-	Time    time.Time `json:"time"`
+	Granted bool      `json:"granted"` // whether the consent is granted
+	Time    time.Time `json:"time"`    // when the consent was given or withdrawn
 }
 
 // GuideInterest is an item that a customer has looked at, in their size and colour.
 type GuideInterest struct {
 	SKU       string       `json:"sku"`
-	Reason    string       `json:"reason" enum:"in_cart,tried,favourite,viewed"`
+	Reason    string       `json:"reason" enum:"in_cart,tried,favourite,viewed"` // how the customer showed interest
 	IsHere    bool         `json:"in_stock" doc:"whether the item is available to promise at the location"`
 	Elsewhere []GuidePlace `json:"elsewhere" nullable:"false" doc:"if in_stock is false: some locations where the item is available, the nearest first"`
 }

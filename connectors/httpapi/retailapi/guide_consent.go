@@ -22,7 +22,7 @@ import (
 // GuideConsentChange is what a customer has told a guide.
 type GuideConsentChange struct {
 	Customer string `json:"customer" minLength:"1" doc:"the customer id from the customer card"`
-	Purpose  string `json:"purpose" enum:"marketing,profiling,automated_decision"`
+	Purpose  string `json:"purpose" enum:"marketing,profiling,automated_decision"` // what the consent is for
 	Medium   string `json:"medium,omitempty" enum:"push,email,phone,wechat,weibo" doc:"the medium that the consent applies to; default: all media"`
 	Granted  bool   `json:"granted" doc:"false withdraws the consent"`
 }
@@ -34,7 +34,7 @@ type consentInput struct {
 
 // GuideConsentOutcome says that a consent is replicated. The card shows it a moment later.
 type GuideConsentOutcome struct {
-	Outcome string `json:"outcome" enum:"applied,duplicate"`
+	Outcome string `json:"outcome" enum:"applied,duplicate"` // whether the consent was recorded now or earlier
 }
 
 // recordConsent makes the event itself, because a guide knows no identifier of the customer and must not name any.

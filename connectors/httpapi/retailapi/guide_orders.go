@@ -26,7 +26,7 @@ type guideOrdersInput struct {
 
 // GuideOrders are the most urgent of a store's open orders.
 type GuideOrders struct {
-	Items     []GuideOrder `json:"items" nullable:"false"`
+	Items     []GuideOrder `json:"items" nullable:"false"` // the orders
 	Total     int          `json:"total" doc:"number of orders that were ranked"`
 	IsPartial bool         `json:"partial" doc:"true if the store has too many orders to rank, so older orders that are not at risk are omitted; use prefix to find them"`
 }
@@ -34,7 +34,7 @@ type GuideOrders struct {
 // GuideOrder is a store's part of an order.
 type GuideOrder struct {
 	Order    string      `json:"order"`
-	Placed   time.Time   `json:"placed"`
+	Placed   time.Time   `json:"placed"` // when the order was placed
 	IsPickup bool        `json:"pickup" doc:"true if the customer collects the order at this store; false if the order is shipped"`
 	State    string      `json:"state" enum:"new,picking,ready,awaited,sent_to_store,held" doc:"awaited: another location has yet to send some of a pickup's goods"`
 	Step     string      `json:"step,omitempty" doc:"the step that is due next: accept, ship, ready or collect"`

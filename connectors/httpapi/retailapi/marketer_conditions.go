@@ -43,14 +43,14 @@ func addConditionRoutes(r *route.Router, parts backend.Parts) {
 // ConditionTerms lists what segments and action rules can name.
 type ConditionTerms struct {
 	Variables map[policy.Use][]ConditionVariable `json:"variables" doc:"the available variables for each use of a condition: segment, rule or item"`
-	Triggers  []string                           `json:"triggers"`
+	Triggers  []string                           `json:"triggers"` // the kinds of event that can trigger a rule
 	Purposes  []string                           `json:"purposes" doc:"consent purposes"`
 	Media     []string                           `json:"media" doc:"consent media"`
 }
 
 // ConditionVariable is something that a condition can read.
 type ConditionVariable struct {
-	Name string `json:"name"`
+	Name string `json:"name"` // the variable's name
 	Kind string `json:"kind" doc:"text, number, flag or texts"`
 }
 
@@ -78,7 +78,7 @@ type ConditionDraft struct {
 type ConditionCheck struct {
 	Fault     string             `json:"fault,omitempty" doc:"why a policy with this condition would be rejected, such as: name at 1:9: customer.age is not a known variable"`
 	DependsOn []string           `json:"depends_on,omitempty" doc:"variables that have a value only when a trigger occurs, so matching customers can't be counted"`
-	Audience  *audience.Audience `json:"audience,omitempty"`
+	Audience  *audience.Audience `json:"audience,omitempty"` // the customers who match the condition
 }
 
 type conditionInput struct {

@@ -163,15 +163,15 @@ func (a *policyAPI) findLevel() uint8 {
 }
 
 type policiesBody struct {
-	Policies []policySummary `json:"policies"`
+	Policies []policySummary `json:"policies"` // the current version of each policy
 }
 
 type policySummary struct {
-	Name          string    `json:"name"`
+	Name          string    `json:"name"` // the policy's name
 	Version       int64     `json:"version" doc:"the active version; 0 is the built-in default"`
-	Published     time.Time `json:"published,omitzero"`
-	Author        string    `json:"author,omitempty"`
-	Comment       string    `json:"comment,omitempty"`
+	Published     time.Time `json:"published,omitzero"` // when this version was published
+	Author        string    `json:"author,omitempty"`   // who published this version
+	Comment       string    `json:"comment,omitempty"`  // the author's comment
 	ShadowVersion int64     `json:"shadow_version,omitempty" doc:"version of the shadow policy that is compared with the active policy"`
 	Faults        []string  `json:"faults,omitempty" doc:"conditions that an earlier release accepted, but that are too expensive to be published again. A condition over the step limit can fail with too_many_steps. Entries for the shadow policy begin with shadow:"`
 }

@@ -28,7 +28,7 @@ func addRecommendationRoutes(r *route.Router, parts backend.Parts) {
 type Recommendations struct {
 	Customer string                  `v:"customer"`
 	Location string                  `v:"location"`  // empty: any place
-	OptedOut bool                    `v:"opted_out"` // of profiling or automated decisions, so the items are the shop's bestsellers
+	OptedOut bool                    `v:"opted_out"` // whether the customer has opted out of profiling or automated decisions, so the items are the shop's bestsellers
 	Items    []action.Recommendation `v:"items"`     // best first
 	Asked    int64                   `v:"asked"`     // candidates that were asked for their stock, at most 50
 	Policy   event.PolicyRef         `v:"policy"`

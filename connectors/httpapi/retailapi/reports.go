@@ -53,13 +53,13 @@ const reportWait = time.Second
 
 // ReportsBody describes what can be reported.
 type ReportsBody struct {
-	Measures   []report.Measure `json:"measures"`
-	Dimensions []report.Column  `json:"dimensions"`
+	Measures   []report.Measure `json:"measures"`   // the available reports
+	Dimensions []report.Column  `json:"dimensions"` // the columns by which rows can be grouped
 }
 
 // ReportProgress names the run of a report, and says how far it is.
 type ReportProgress struct {
-	Run     string `json:"run"`
+	Run     string `json:"run"` // the run that the progress refers to
 	Percent int64  `json:"percent" doc:"percentage of the state that has been read; 0 while the report is queued"`
 }
 

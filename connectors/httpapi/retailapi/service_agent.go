@@ -20,14 +20,14 @@ import (
 // AgentWork is an agent's own status and contacts. It names no customer.
 type AgentWork struct {
 	Agent     string           `json:"agent"`
-	Status    string           `json:"status" enum:"available,suspended,away"`
+	Status    string           `json:"status" enum:"available,suspended,away"` // whether the agent takes contacts
 	Suspended bool             `json:"suspended" doc:"whether the agent is suspended; also reported while the agent is unavailable"`
-	Skills    []string         `json:"skills" nullable:"false"`
-	Load      int64            `json:"load"`
+	Skills    []string         `json:"skills" nullable:"false"` // the agent's skills
+	Load      int64            `json:"load"`                    // the number of contacts that are assigned to the agent
 	Capacity  int64            `json:"capacity" doc:"maximum concurrent contacts; 0 before the agent's first status event"`
-	Handled   int64            `json:"handled"`
-	Resolved  int64            `json:"resolved"`
-	LedSales  int64            `json:"led_sales"`
+	Handled   int64            `json:"handled"`   // the number of contacts that the agent has handled
+	Resolved  int64            `json:"resolved"`  // the number of contacts that the agent has resolved
+	LedSales  int64            `json:"led_sales"` // the number of sales that followed the agent's contacts
 	Contacts  []ServiceContact `json:"contacts" nullable:"false" doc:"the agent's contacts, in order of assignment"`
 }
 
@@ -92,10 +92,11 @@ func (a *serviceAPI) listHeldContacts(ctx context.Context, agent *service.AgentV
 
 // AgentChange has the fields of a status that are to change.
 type AgentChange struct {
-	Available *bool    `json:"available,omitempty" doc:"if false, the agent's contacts are rerouted"`
-	Suspended *bool    `json:"suspended,omitempty" doc:"if true, the agent gets only customers whom the agent has served recently"`
-	Capacity  *int64   `json:"capacity,omitempty" minimum:"1" maximum:"200"`
-	Skills    []string `json:"skills,omitzero" required:"false" nullable:"false" maxItems:"32" doc:"replaces all of the agent's skills; an empty list removes them"`
+	Available *bool `json:"available,omitempty" doc:"if false, the agent's contacts are rerouted"`
+	Suspended *bool `json:"suspended,omitempty" doc:"if true, the agent gets only customers whom the agent has served recently"`
+	// The number of contacts that the agent can handle at once.
+	Capacity *int64   `json:"capacity,omitempty" minimum:"1" maximum:"200"`
+	Skills   []string `json:"skills,omitzero" required:"false" nullable:"false" maxItems:"32" doc:"replaces all of the agent's skills; an empty list removes them"`
 }
 
 type agentStatusInput struct {

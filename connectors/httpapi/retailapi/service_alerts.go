@@ -18,10 +18,10 @@ import (
 
 // ContactAlert is an alert that a contact has raised for its agent.
 type ContactAlert struct {
-	ID      string         `json:"id"`
-	State   string         `json:"state" enum:"open,acknowledged"`
+	ID      string         `json:"id"`                             // the alert's id
+	State   string         `json:"state" enum:"open,acknowledged"` // how far the alert has been handled
 	Action  string         `json:"action"`
-	Message string         `json:"message"`
+	Message string         `json:"message"` // the alert as a human-readable sentence
 	SKU     string         `json:"sku,omitempty" doc:"the product to offer, for example for an exchange"`
 	Places  []ContactPlace `json:"places" nullable:"false" doc:"locations where the product was in stock, the best first"`
 }

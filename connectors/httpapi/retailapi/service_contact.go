@@ -17,13 +17,14 @@ import (
 
 // ServiceContact describes a contact without its customer.
 type ServiceContact struct {
-	Contact string    `json:"contact"`
-	Source  string    `json:"source,omitempty" doc:"source of the contact's event, if the contact has no case"`
+	Contact string `json:"contact"`
+	Source  string `json:"source,omitempty" doc:"source of the contact's event, if the contact has no case"`
+	// How far the contact has been handled.
 	State   string    `json:"state" enum:"waiting,robot,assigned,resolved,unresolved"`
 	Agent   string    `json:"agent,omitempty" doc:"the assigned agent, or the last agent if the contact has ended"`
 	Heard   time.Time `json:"heard,omitzero" doc:"time of the contact's latest event"`
 	Expires time.Time `json:"expires,omitzero" doc:"when the contact expires; absent once it has ended"`
-	Kind    string    `json:"kind,omitempty"`
+	Kind    string    `json:"kind,omitempty"` // the kind of request
 	Medium  string    `json:"medium,omitempty"`
 	Skill   string    `json:"skill,omitempty"`
 	Order   string    `json:"order,omitempty"`
@@ -43,7 +44,7 @@ type ContactCard struct {
 type ContactCustomer struct {
 	Customer  string        `json:"customer" doc:"the customer's id"`
 	Tier      string        `json:"tier,omitempty"`
-	Purchases int64         `json:"purchases"`
+	Purchases int64         `json:"purchases"` // the number of purchases
 	Cases     []string      `json:"cases" nullable:"false" doc:"the customer's open cases"`
 	Orders    []ContactFact `json:"orders" nullable:"false" doc:"the 5 newest orders and receipts among the customer's last 100 profile events"`
 	Timeline  []ContactFact `json:"timeline" nullable:"false" doc:"the customer's last 20 profile events, the newest first"`
@@ -51,17 +52,17 @@ type ContactCustomer struct {
 
 // ContactFact is something that a customer has done.
 type ContactFact struct {
-	Kind     string        `json:"kind"`
-	Time     time.Time     `json:"time"`
+	Kind     string        `json:"kind"` // what the customer did
+	Time     time.Time     `json:"time"` // when it happened
 	Channel  string        `json:"channel,omitempty"`
 	Location string        `json:"location,omitempty"`
 	Order    string        `json:"order,omitempty"`
 	Receipt  string        `json:"receipt,omitempty"`
 	Case     string        `json:"case,omitempty"`
-	Reason   string        `json:"reason,omitempty"`
-	Amount   string        `json:"amount,omitempty"`
+	Reason   string        `json:"reason,omitempty"` // the reason that the event gave
+	Amount   string        `json:"amount,omitempty"` // the value of the goods
 	Currency string        `json:"currency,omitempty"`
-	Goods    []ContactGood `json:"goods" nullable:"false"`
+	Goods    []ContactGood `json:"goods" nullable:"false"` // the products involved
 }
 
 // ContactGood is a product that a fact is about.

@@ -15,7 +15,7 @@ import (
 
 // ContactResolution says how a contact has ended.
 type ContactResolution struct {
-	Outcome string `json:"outcome" enum:"solved,refunded,given_up"`
+	Outcome string `json:"outcome" enum:"solved,refunded,given_up"` // how the contact ended
 }
 
 type resolveInput struct {

@@ -88,15 +88,15 @@ func buildTransfer(c *access.Caller, in *transferInput) (*event.ServiceTransferr
 // TransferTargets are those to whom a contact can go, in the order of their names.
 type TransferTargets struct {
 	Agents  []TargetAgent `json:"agents" nullable:"false" doc:"agents with capacity for another contact"`
-	Skills  []TargetSkill `json:"skills" nullable:"false"`
+	Skills  []TargetSkill `json:"skills" nullable:"false"` // the skill groups that can take a contact
 	HasMore bool          `json:"more" doc:"true if results were omitted; use a longer prefix"`
 }
 
 // TargetAgent is an agent who has room.
 type TargetAgent struct {
 	Agent    string `json:"agent"`
-	Load     int64  `json:"load"`
-	Capacity int64  `json:"capacity"`
+	Load     int64  `json:"load"`     // the number of contacts that are assigned to the agent
+	Capacity int64  `json:"capacity"` // the number of contacts that the agent can handle at once
 }
 
 // TargetSkill is a skill group.

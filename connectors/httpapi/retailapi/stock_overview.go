@@ -31,17 +31,17 @@ type stockOverviewInput struct {
 type StockOverview struct {
 	SKU       string `v:"sku"`
 	OnHand    int64  `v:"on_hand"`
-	Reserved  int64  `v:"reserved"`
+	Reserved  int64  `v:"reserved"` // the reserved units
 	ATP       int64  `v:"atp"`
 	InTransit int64  `v:"in_transit"`
 
-	Places     []inventory.StockPlace `v:"places"`
-	PlaceCount int64                  `v:"place_count"` // of all pages
+	Places     []inventory.StockPlace `v:"places"`      // the stock in each listed pool
+	PlaceCount int64                  `v:"place_count"` // the number of pools on all pages
 
-	Inbound        []event.Inbound   `v:"inbound"` // the earliest first, and then the other goods in transit without a time
-	HasMoreInbound bool              `v:"more_inbound"`
-	Unmet          []inventory.Unmet `v:"unmet"` // the latest day first
-	HasMoreUnmet   bool              `v:"more_unmet"`
+	Inbound        []event.Inbound   `v:"inbound"`      // the earliest first, and then the other goods in transit without a time
+	HasMoreInbound bool              `v:"more_inbound"` // whether some expected supply is not listed
+	Unmet          []inventory.Unmet `v:"unmet"`        // the latest day first
+	HasMoreUnmet   bool              `v:"more_unmet"`   // whether some unmet demand is not listed
 }
 
 func (a *stockAPI) getOverview(ctx context.Context, in *stockOverviewInput) (*route.RawResponse, error) {

@@ -23,15 +23,15 @@ type ProductNames struct {
 
 // ProductName is what a product is called.
 type ProductName struct {
-	Name    string          `json:"name"`
-	Style   string          `json:"style,omitempty"`
-	Variant []ProductOption `json:"variant,omitempty"`
+	Name    string          `json:"name"`              // the product's name
+	Style   string          `json:"style,omitempty"`   // the style that the product is a variant of
+	Variant []ProductOption `json:"variant,omitempty"` // the attributes that distinguish the variant
 }
 
 // ProductOption is a part of a product's variant.
 type ProductOption struct {
-	Name  string `json:"name" example:"size"`
-	Value string `json:"value" example:"M"`
+	Name  string `json:"name" example:"size"` // the attribute's name
+	Value string `json:"value" example:"M"`   // the attribute's value
 }
 
 // NamedProducts are the members that an answer gets.

@@ -7,7 +7,7 @@ const z95 = 1.959964
 
 // Headcount is a number of customers.
 type Headcount struct {
-	Estimate int64 `json:"estimate"`
+	Estimate int64 `json:"estimate"` // the estimated number of customers
 	Low      int64 `json:"low" doc:"the lower end of the 95 % confidence interval"`
 	High     int64 `json:"high" doc:"the upper end of the 95 % confidence interval"`
 	InSample int64 `json:"in_sample" doc:"the number of customers counted in the sample"`

@@ -23,7 +23,7 @@ type Ledger struct {
 // Total is what was bought in one period of a hold-out and in one currency.
 type Total struct {
 	HoldOut   string        `v:"hold_out"`
-	Version   int64         `v:"version"` // of the policy that began the period
+	Version   int64         `v:"version"` // the version of the policy that began the period
 	Currency  string        `v:"currency"`
 	Purchases int64         `v:"purchases"` // orders and receipts that were not wholly cancelled or returned
 	Revenue   state.Decimal `v:"revenue"`   // less discounts and refunds

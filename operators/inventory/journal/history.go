@@ -16,27 +16,27 @@ const MaxMovements = 100
 
 // Movement is one line of a shelf's history.
 type Movement struct {
-	Sequence uint64     `v:"sequence"`
-	Time     state.Time `v:"time"`   // event time
-	Booked   state.Time `v:"booked"` // log time
-	Cause    string     `v:"cause"`  // the name of a [Kind]
-	Document string     `v:"document"`
-	Detail   string     `v:"detail"`
+	Sequence uint64     `v:"sequence"` // the movement's sequence number
+	Time     state.Time `v:"time"`     // event time
+	Booked   state.Time `v:"booked"`   // log time
+	Cause    string     `v:"cause"`    // the name of a [Kind]
+	Document string     `v:"document"` // the receipt, shipment, delivery, transfer or count number, if any
+	Detail   string     `v:"detail"`   // detail that depends on the cause, such as an adjustment's reason
 	Quantity int64      `v:"quantity"` // as reported
-	Change   int64      `v:"change"`   // of what is on hand
+	Change   int64      `v:"change"`   // the change of the units on hand
 	Note     string     `v:"note"`     // why the change is not what the quantity suggests
 
 	// The balance afterwards.
 	OnHand   int64 `v:"on_hand"`
-	Deficit  int64 `v:"deficit"`
-	Withheld int64 `v:"withheld"`
+	Deficit  int64 `v:"deficit"`  // the units that were taken beyond those on hand, after the movement
+	Withheld int64 `v:"withheld"` // the withheld units after the movement
 
 	// The outside event that led to it.
 	Source    string `v:"source"`
-	EventID   string `v:"event_id"`
-	Topic     string `v:"topic"` // empty unless it came through Kafka
+	EventID   string `v:"event_id"` // the id of the event that caused the movement
+	Topic     string `v:"topic"`    // empty unless it came through Kafka
 	Partition int64  `v:"partition"`
-	Offset    int64  `v:"offset"`
+	Offset    int64  `v:"offset"` // the event's Kafka offset
 }
 
 // Notes of a [Movement].

@@ -26,7 +26,7 @@ type Answer struct {
 // Statements are those of some shelves of an SKU, by location and pool.
 type Statements struct {
 	SKU     string      `v:"sku"`
-	Shelves []Statement `v:"shelves"`
+	Shelves []Statement `v:"shelves"`      // the stock and its history in each pool
 	HasMore bool        `v:"more_shelves"` // the list is cut
 
 	HidesOrders bool `v:"orders_hidden"` // see [Statements.HideOrders]
@@ -57,23 +57,23 @@ type Statement struct {
 	Location    string `v:"location"`
 	Pool        string `v:"pool"`
 	OnHand      int64  `v:"on_hand"`
-	Reserved    int64  `v:"reserved"`
+	Reserved    int64  `v:"reserved"` // the reserved units
 	Withheld    int64  `v:"withheld"`
 	SafetyStock int64  `v:"safety_stock"`
-	Blocked     int64  `v:"blocked"`
+	Blocked     int64  `v:"blocked"` // the units that are not promised, for the reasons in BlockedBy
 	ATP         int64  `v:"atp"`
 
-	BlockedBy   []string      `v:"blocked_by"`
+	BlockedBy   []string      `v:"blocked_by"`   // what blocks the units
 	ReservedFor []Holder      `v:"reserved_for"` // may leave some out; see [ListHolders]
-	Confidence  state.Decimal `v:"confidence"`
+	Confidence  state.Decimal `v:"confidence"`   // the confidence in the stock figure, from 0 to 1
 	InTransit   int64         `v:"in_transit"`
-	Deficit     int64         `v:"deficit"`
+	Deficit     int64         `v:"deficit"` // the units that were taken beyond those on hand
 
 	// The last count, which is no movement if it has only confirmed the book.
 	Counted       state.Time `v:"counted"`
-	CountDocument string     `v:"count_document"`
+	CountDocument string     `v:"count_document"` // the number of the latest count
 
-	History History `v:"history"`
+	History History `v:"history"` // one page of the pool's movements
 }
 
 // Position counts all blocked units as in doubt. A statement does not say how many of them were not found.

@@ -16,26 +16,28 @@ import (
 type Line struct {
 	Line        int64          `v:"line"`
 	SKU         string         `v:"sku"`
-	Quantity    int64          `v:"quantity"` // ordered
-	UnitPrice   state.Decimal  `v:"unit_price"`
-	Waiting     int64          `v:"waiting"` // the running attempt decides about them
-	Backordered int64          `v:"backordered"`
-	Failed      int64          `v:"failed"`
-	Cancelled   int64          `v:"cancelled"`
-	Expired     int64          `v:"expired"`
-	Shipped     int64          `v:"shipped"`
-	Returned    int64          `v:"returned"`   // of those shipped
-	ShippedAt   state.Time     `v:"shipped_at"` // event time of the last shipment
-	Parts       []ReservedPart `v:"parts"`
+	Quantity    int64          `v:"quantity"`                          // ordered
+	UnitPrice   state.Decimal  `v:"unit_price"`                        // the price of one unit
+	Waiting     int64          `v:"waiting"`                           // the running attempt decides about them
+	Backordered int64          `v:"backordered"`                       // the units that wait for supply
+	Failed      int64          `v:"failed"`                            // the units that could not be allocated
+	Cancelled   int64          `v:"cancelled"`                         // the cancelled units
+	Expired     int64          `v:"expired"`                           // the units whose reservation has expired
+	Shipped     int64          `v:"shipped"`                           // the shipped units
+	Returned    int64          `v:"returned"`                          // the shipped units that were returned
+	ShippedAt   state.Time     `v:"shipped_at"`                        // event time of the last shipment
+	Parts       []ReservedPart `v:"parts"`                             // the reserved units, by location
 	Former      []FormerPart   `v:"former"`                            // at most [maxFormer]
-	Decimals    int64          `v:"decimals" since:"feature.Decimals"` // of all its quantities
+	Decimals    int64          `v:"decimals" since:"feature.Decimals"` // the decimal places of all the line's quantities
 
-	WithoutStock bool          `v:"without_stock" since:"feature.Bundles" rare:"true"`
-	Unshipped    int64         `v:"unshipped" since:"feature.Bundles" rare:"true"` // what a line without stock has instead of parts
-	Bundle       *event.Bundle `v:"bundle" since:"feature.Bundles" rare:"true"`
-	Excess       int64         `v:"excess" since:"feature.Bundles" rare:"true"`      // of Quantity: shipped, but never ordered
-	Substituted  int64         `v:"substituted" since:"feature.Bundles" rare:"true"` // of Cancelled: something else was shipped
-	Replaces     string        `v:"replaces" since:"feature.Bundles" rare:"true"`    // of a substitute: the ordered SKU
+	// Whether the product needs no stock.
+	WithoutStock bool  `v:"without_stock" since:"feature.Bundles" rare:"true"`
+	Unshipped    int64 `v:"unshipped" since:"feature.Bundles" rare:"true"` // what a line without stock has instead of parts
+	// The bundle that the line belongs to, if any.
+	Bundle      *event.Bundle `v:"bundle" since:"feature.Bundles" rare:"true"`
+	Excess      int64         `v:"excess" since:"feature.Bundles" rare:"true"`      // the part of Quantity that was shipped, but never ordered
+	Substituted int64         `v:"substituted" since:"feature.Bundles" rare:"true"` // the part of Cancelled for which something else was shipped
+	Replaces    string        `v:"replaces" since:"feature.Bundles" rare:"true"`    // for a substitute, the ordered SKU
 
 	SupplyDue state.Time `v:"supply_due" since:"feature.Deadlines" rare:"true"` // by when the goods of its backorder should have come
 
@@ -80,14 +82,14 @@ type ReservedPart struct {
 	Location string     `v:"location"`
 	Pool     string     `v:"pool"`
 	Quantity int64      `v:"quantity"`
-	Expires  state.Time `v:"expires"`
+	Expires  state.Time `v:"expires"` // when the reservation of these units expires
 
 	Decision int64 `v:"decision" since:"feature.OrderChanges" rare:"true"` // a later attempt that has kept it
 
 	// What its deadlines count from.
 	Since   state.Time `v:"since" since:"feature.Deadlines" rare:"true"`   // when the location was told; 0: when the order was placed
 	Planned state.Time `v:"planned" since:"feature.Deadlines" rare:"true"` // the ships_by or ready_at of its decision
-	Service string     `v:"service" since:"feature.Deadlines" rare:"true"`
+	Service string     `v:"service" since:"feature.Deadlines" rare:"true"` // the delivery service, if any
 }
 
 // DecidedBy is the attempt whose decision names the part. It is negative for units that were just taken over.

@@ -108,10 +108,10 @@ func (t *Tables) HasShippedDespiteMove(r operators.Reader, location string) bool
 
 // Hold says that a person has stopped the work on an order.
 type Hold struct {
-	Author string     `v:"author"`
-	Reason string     `v:"reason"`
-	Since  state.Time `v:"since"`
-	Until  state.Time `v:"until"` // when its reservations expire after all
+	Author string     `v:"author"` // who put the order on hold
+	Reason string     `v:"reason"` // the reason that the author gave
+	Since  state.Time `v:"since"`  // when the hold began
+	Until  state.Time `v:"until"`  // when its reservations expire after all
 }
 
 func (h *Hold) mostBytes() int {

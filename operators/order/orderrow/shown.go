@@ -9,11 +9,12 @@ import (
 
 // PickupState is where a pickup stands.
 type PickupState struct {
-	Location  string     `v:"location"` // empty if no store was found
-	Nearest   bool       `v:"nearest"`  // the order has named no store
-	State     string     `v:"state"`    // deciding, reserved, picking, sent_to_store, ready, collected, expired, backordered, cancelled or failed
-	CollectBy state.Time `v:"collect_by"`
+	Location  string     `v:"location"`   // empty if no store was found
+	Nearest   bool       `v:"nearest"`    // the order has named no store
+	State     string     `v:"state"`      // deciding, reserved, picking, sent_to_store, ready, collected, expired, backordered, cancelled or failed
+	CollectBy state.Time `v:"collect_by"` // when the pickup expires
 
+	// Whether other locations may send units to the store.
 	ShipToStore bool `v:"ship_to_store" since:"feature.ShipToStore" rare:"true"`
 }
 
@@ -39,9 +40,9 @@ func (s *PickupState) asPlaced() *event.Pickup {
 // Deadline says by when a location must have done a step.
 type Deadline struct {
 	Location string     `v:"location"`
-	Attempt  int64      `v:"attempt"` // that gave it the units
-	Step     string     `v:"step"`    // accept, ship, ready or collect
-	Due      state.Time `v:"due"`
+	Attempt  int64      `v:"attempt"`  // that gave it the units
+	Step     string     `v:"step"`     // accept, ship, ready or collect
+	Due      state.Time `v:"due"`      // when the step is due
 	MovesAt  state.Time `v:"moves_at"` // when another place is sought; not set if none will be
 
 	IsExcused bool // the location was given next to no time, so its score does not suffer

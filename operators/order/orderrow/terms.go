@@ -97,32 +97,35 @@ func (h *Head) setDelivery(pickup *event.Pickup, service string) {
 // State is the answer to the lookup of an order.
 type State struct {
 	Order      string       `v:"order"`
-	State      Phase        `v:"state"`
+	State      Phase        `v:"state"` // the phase of the order's allocation
 	Attempt    int64        `v:"attempt"`
 	Round      int64        `v:"round"`
-	Placed     state.Time   `v:"placed"`
+	Placed     state.Time   `v:"placed"` // when the order was placed
 	Currency   string       `v:"currency"`
-	Origin     event.Origin `v:"origin"`
-	PromisedBy state.Time   `v:"promised_by"`
+	Origin     event.Origin `v:"origin"`      // where the order was placed
+	PromisedBy state.Time   `v:"promised_by"` // the promised delivery time, if any
 	// Destination is nil if the order named none.
 	Destination *event.Destination        `v:"destination"`
-	Backorder   bool                      `v:"backorder"`
-	Reserved    int64                     `v:"reserved"`
-	Lines       []Line                    `v:"lines"`
+	Backorder   bool                      `v:"backorder"` // whether the order may wait for supply
+	Reserved    int64                     `v:"reserved"`  // the units that are reserved for the order
+	Lines       []Line                    `v:"lines"`     // the order's lines
 	Decisions   []explanation.DecisionRow `v:"decisions"` // the kept ones, oldest first
 
-	Pickup      *PickupState         `v:"pickup" since:"feature.OrderOptions" rare:"true"`
+	// The pickup, if the customer collects the order.
+	Pickup *PickupState `v:"pickup" since:"feature.OrderOptions" rare:"true"`
+	// The requested delivery service, if any.
 	Service     string               `v:"service" since:"feature.OrderOptions" rare:"true"`
 	Reservation string               `v:"reservation" since:"feature.OrderOptions" rare:"true"`
 	History     []event.OrderChanged `v:"history" since:"feature.OrderOptions" rare:"true"`  // oldest first
 	Parked      int64                `v:"parked" since:"feature.OrderOptions" rare:"true"`   // events that wait for the running attempt
 	Imported    string               `v:"imported" since:"feature.OrderOptions" rare:"true"` // history or open, if an import has brought it
 
+	// The group of locations that the order is limited to, if any.
 	LocationGroup string `v:"location_group" since:"feature.LocationGroups" rare:"true"`
 
 	Deadlines []Deadline `v:"deadlines" since:"feature.Deadlines" rare:"true"` // the open ones
 	Risks     []string   `v:"risks" since:"feature.Deadlines" rare:"true"`     // why it needs a person
-	Hold      *Hold      `v:"hold" since:"feature.Interventions" rare:"true"`
+	Hold      *Hold      `v:"hold" since:"feature.Interventions" rare:"true"`  // the hold, if the order is paused
 
 	Shipments []Shipment `v:"shipments" since:"feature.Parcels" rare:"true"` // oldest first
 	Returns   []Return   `v:"returns" since:"feature.Parcels" rare:"true"`   // oldest first

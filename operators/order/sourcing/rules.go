@@ -13,8 +13,8 @@ import (
 
 // RuleCost is what a rule of the policy adds to a parcel.
 type RuleCost struct {
-	Rule string        `v:"rule"` // and why it could not be evaluated, if so
-	Cost state.Decimal `v:"cost"`
+	Rule string        `v:"rule"` // the rule's name, and why it could not be evaluated, if so
+	Cost state.Decimal `v:"cost"` // the cost that the rule added
 }
 
 // RuleCache keeps the compiled rules of one policy until they change.

@@ -26,10 +26,10 @@ func (o *Sales) Lists() []operators.List {
 // SaleItem is a till's receipt in a list. Its lines are known for as long as they are kept for returns.
 type SaleItem struct {
 	Receipt  string        `v:"receipt"`
-	Time     state.Time    `v:"time"`
+	Time     state.Time    `v:"time"` // the time of the sale
 	Location string        `v:"location"`
-	Lines    int64         `v:"lines"`
-	Amount   state.Decimal `v:"amount"`
+	Lines    int64         `v:"lines"`  // the number of lines
+	Amount   state.Decimal `v:"amount"` // the receipt's total
 	Currency string        `v:"currency"`
 }
 

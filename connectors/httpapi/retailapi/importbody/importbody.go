@@ -35,9 +35,9 @@ type ImportRow struct {
 
 // ImportLine says what has become of a line of an open order.
 type ImportLine struct {
-	Reserved  []ImportPart `json:"reserved,omitempty"`
-	Shipped   []ImportPart `json:"shipped,omitempty"`
-	Cancelled int64        `json:"cancelled,omitempty"`
+	Reserved  []ImportPart `json:"reserved,omitempty"`  // the reserved units, by location
+	Shipped   []ImportPart `json:"shipped,omitempty"`   // the shipped units, by location
+	Cancelled int64        `json:"cancelled,omitempty"` // the cancelled units
 }
 
 // ImportPart is a quantity at one place.
@@ -49,14 +49,14 @@ type ImportPart struct {
 
 // ImportAnswer has the outcome of each row of a batch.
 type ImportAnswer struct {
-	Rows []ImportOutcome `json:"rows"`
+	Rows []ImportOutcome `json:"rows"` // the outcome of each row
 }
 
 // ImportOutcome is what became of a row.
 type ImportOutcome struct {
 	Outcome   string           `json:"outcome" enum:"applied,duplicate,refused,valid,again" doc:"valid: the row passed a check; again: the row must be resent"`
-	Code      string           `json:"code,omitempty"`
-	Detail    string           `json:"detail,omitempty"`
+	Code      string           `json:"code,omitempty"`   // why the row was rejected
+	Detail    string           `json:"detail,omitempty"` // a human-readable explanation of the code
 	Unknown   []string         `json:"unknown_fields,omitempty" doc:"unknown fields that were ignored"`
 	Shortages []ImportShortage `json:"shortages,omitempty" doc:"reservations that the stock did not cover"`
 }
@@ -67,8 +67,8 @@ type ImportShortage struct {
 	SKU      string `json:"sku"`
 	Location string `json:"location"`
 	Pool     string `json:"pool"`
-	Wanted   int64  `json:"wanted"`
-	Held     int64  `json:"held"`
+	Wanted   int64  `json:"wanted"` // the units that the row wanted to reserve
+	Held     int64  `json:"held"`   // the units that were reserved
 }
 
 // WeighedProducts is a page of the products whose quantities have decimals.
