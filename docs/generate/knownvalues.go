@@ -62,7 +62,7 @@ var knownValues = map[string]string{
 	"event.StockMoved.Kind":            movementKinds,
 	"worklist.Item.Kind":               proposalKinds,
 	"worklist.Line.Confidence":         confidences,
-	"worklist.Omission.Reason":         "worklist.Reason*",
+	"worklist.Omission.Reason":         "worklist.Reason* event.ProposalAccepted event.ProposalDeclined",
 
 	// Responses.
 	"action.Alert.State":                  alertStates,

@@ -64,7 +64,7 @@ func TestCodesHaveKnownValues(t *testing.T) {
 }
 
 // storyToken matches a parenthesis, or a field with its value unless that is in parentheses.
-var storyToken = regexp.MustCompile(`[()]|(\w+)=("(?:[^"\\]|\\.)*"|[^\s()]*)|"(?:[^"\\]|\\.)*"`)
+var storyToken = regexp.MustCompile(`[()]|(\w+)=("(?:[^"\\]|\\.)*"|[^\s();]*)|"(?:[^"\\]|\\.)*"`)
 
 // The stories hold what the operators really emit, and their own tests keep them current.
 func TestStoriesEmitOnlyKnownValues(t *testing.T) {
@@ -127,7 +127,7 @@ func readStories(t *testing.T) map[string]string {
 	return stories
 }
 
-// visitStoryFields visits the values of a line such as "a.b lines=(kind=x) (kind=y)", as "a.b lines.kind".
+// visitStoryFields visits the values of a line such as "a.b lines=(kind=x; kind=y)", as "a.b lines.kind".
 func visitStoryFields(line string, visit func(field, value string)) {
 	recordType, fields, _ := strings.Cut(line, " ")
 	path := []string{""} // the latest field at each depth
