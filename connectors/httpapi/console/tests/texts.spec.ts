@@ -67,7 +67,9 @@ test("no entry of a catalogue is unused", () => {
 function listEnums(part: unknown): unknown[] {
   if (!(part instanceof Object)) return [];
   if ("name" in part && /^(GS1-.*|consistency|format|orderDirection)$/.test(String(part.name))) return [];
-  return Object.entries(part).flatMap(([name, value]) => (name === "enum" ? value : listEnums(value)));
+  return Object.entries(part).flatMap(([name, value]) =>
+    /^(x-extensible-)?enum$/.test(name) ? value : listEnums(value),
+  );
 }
 
 test("every language names the codes of the API, of dead letters and of reports", () => {

@@ -32,7 +32,7 @@
   }
 
   function writeExample({ name, kind }: Schemas["ConditionVariable"]): string {
-    return { number: `${name} > 0`, text: `${name} == ""`, texts: `"" in ${name}` }[kind] ?? name;
+    return { number: `${name} > 0`, text: `${name} == ""`, texts: `"" in ${name}`, flag: name }[kind];
   }
 
   function appendChosen({ currentTarget: select }: { currentTarget: HTMLSelectElement }) {
