@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/url"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -80,12 +81,16 @@ type operation struct {
 	}
 }
 
+var knownValuesStart = regexp.MustCompile(`"x-extensible-enum":\s*\[`)
+
 func readSpec(t *testing.T, text []byte) *spec {
 	t.Helper()
 	s := &spec{compiled: map[string]*jsonschema.Schema{}}
 	if err := json.Unmarshal(text, s); err != nil {
 		t.Fatalf("openapi.json: %v", err)
 	}
+	// Clients must accept later releases' values, but a node must send only those that it lists, or none.
+	text = knownValuesStart.ReplaceAll(text, []byte(`"enum":["",`))
 	v, err := jsonschema.UnmarshalJSON(bytes.NewReader(text))
 	if err != nil {
 		t.Fatal(err)
