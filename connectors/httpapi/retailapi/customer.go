@@ -4,7 +4,6 @@ import (
 	"context"
 	"strings"
 
-	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/clusterapi"
@@ -37,7 +36,7 @@ func addCustomerRoutes(r *route.Router, parts backend.Parts) {
 	route.Add(r, route.Route{Pattern: "GET /v1/customers/{type}/{value}", Rule: rule,
 		ID: "get-customer", Summary: "Get a customer by any identifier: identity, customer value, " +
 			"activity and next best actions",
-		Response: r.Schemas.RegisterSchema("Customer", contract.OutputSchema(&Customer{}))}, a.getCustomer)
+		Response: r.Schemas.RegisterSchema("Customer", r.Schemas.DescribeOutput(&Customer{}))}, a.getCustomer)
 	a.addErasurePreview(r)
 	clusterapi.AddErasureRoutes(r, parts.Cluster)
 }
@@ -49,27 +48,27 @@ type Customer struct {
 	Customer    string              `v:"customer"`    // customer id
 	Aliases     []string            `v:"aliases"`     // ids merged into this one
 	Identifiers []string            `v:"identifiers"` // type and the first six digits of the pseudonym
-	Value       event.CustomerValue `v:"value"`
-	Stages      []event.BrandStage  `v:"stages"`
-	Visits      int64               `v:"visits"`
-	Purchases   int64               `v:"purchases"` // days with a purchase
-	Presence    *event.Presence     `v:"presence"`  // current location, if known
-	Interests   []event.Interest    `v:"interests"` // strongest first
-	Bought      []event.Interest    `v:"bought"`    // newest first
-	Brands      []string            `v:"brands"`    // favourites
-	Tastes      []event.Taste       `v:"tastes"`
-	Cases       []string            `v:"cases"` // open ones
-	Consents    []event.Consent     `v:"consents"`
-	Traits      []event.Trait       `v:"traits"`
-	Segments    []string            `v:"segments"` // live or not, in the order of the policy
-	Media       []string            `v:"media"`    // by which they can be reached
-	FirstTouch  *event.Touch        `v:"first_touch"`
-	LastTouch   *event.Touch        `v:"last_touch"`
-	Timeline    []event.Fact        `v:"timeline"` // newest first
-	Next        Actions             `v:"next"`     // next best actions
+	Value       event.CustomerValue `v:"value"`       // the customer's value, tier and lifecycle phase
+	Stages      []event.BrandStage  `v:"stages"`      // the lifecycle phase with each brand
+	Visits      int64               `v:"visits"`      // the number of visits
+	Purchases   int64               `v:"purchases"`   // days with a purchase
+	Presence    *event.Presence     `v:"presence"`    // current location, if known
+	Interests   []event.Interest    `v:"interests"`   // strongest first
+	Bought      []event.Interest    `v:"bought"`      // newest first
+	Brands      []string            `v:"brands"`      // favourites
+	Tastes      []event.Taste       `v:"tastes"`      // the customer's preferences
+	Cases       []string            `v:"cases"`       // open ones
+	Consents    []event.Consent     `v:"consents"`    // the customer's consents
+	Traits      []event.Trait       `v:"traits"`      // the customer's traits
+	Segments    []string            `v:"segments"`    // live or not, in the order of the policy
+	Media       []string            `v:"media"`       // by which they can be reached
+	FirstTouch  *event.Touch        `v:"first_touch"` // the first marketing touch
+	LastTouch   *event.Touch        `v:"last_touch"`  // the latest marketing touch
+	Timeline    []event.Fact        `v:"timeline"`    // newest first
+	Next        Actions             `v:"next"`        // next best actions
 
-	Links      []customer.ShownLink `v:"links"` // at most 100: the refused ones, then the newest
-	LinksTotal int64                `v:"links_total"`
+	Links      []customer.ShownLink `v:"links"`       // at most 100: the refused ones, then the newest
+	LinksTotal int64                `v:"links_total"` // the number of links, including those that are not listed
 
 	PurchaseChance state.Decimal `v:"purchase_chance"` // 0 to 1: of at least one purchase in the next 30 days; 0 before the first purchase
 

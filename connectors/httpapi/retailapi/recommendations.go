@@ -5,7 +5,6 @@ import (
 	"net/http"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
@@ -22,14 +21,14 @@ func addRecommendationRoutes(r *route.Router, parts backend.Parts) {
 	route.Add(r, route.Route{Pattern: "GET /v1/customers/{type}/{value}/recommendations", Rule: access.Allow(access.ScopeNone, access.RoleCustomers),
 		ID: "get-recommendations", Summary: "Recommend in-stock items for a customer, each with a reason; " +
 			"the request does not count as an offer",
-		Response: r.Schemas.RegisterSchema("Recommendations", contract.OutputSchema(&Recommendations{}))}, a.getRecommendations)
+		Response: r.Schemas.RegisterSchema("Recommendations", r.Schemas.DescribeOutput(&Recommendations{}))}, a.getRecommendations)
 }
 
 // Recommendations are the best items for a customer at a place.
 type Recommendations struct {
 	Customer string                  `v:"customer"`
 	Location string                  `v:"location"`  // empty: any place
-	OptedOut bool                    `v:"opted_out"` // of profiling or automated decisions, so the items are the shop's bestsellers
+	OptedOut bool                    `v:"opted_out"` // whether the customer has opted out of profiling or automated decisions, so the items are the shop's bestsellers
 	Items    []action.Recommendation `v:"items"`     // best first
 	Asked    int64                   `v:"asked"`     // candidates that were asked for their stock, at most 50
 	Policy   event.PolicyRef         `v:"policy"`

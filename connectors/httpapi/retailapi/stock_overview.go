@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators/event"
@@ -17,7 +16,7 @@ func (a *stockAPI) addOverviewRoute(r *route.Router, rule access.Rule) {
 	route.Add(r, route.Route{Pattern: "GET /v1/stock/{sku}/overview", Rule: rule,
 		ID: "get-stock-overview", Summary: "Get an SKU's stock totals and a page of its stock pools, " +
 			"the highest available-to-promise quantity first",
-		Response: r.Schemas.RegisterSchema("StockOverview", contract.OutputSchema(new(StockOverview)))}, a.getOverview)
+		Response: r.Schemas.RegisterSchema("StockOverview", r.Schemas.DescribeOutput(new(StockOverview)))}, a.getOverview)
 }
 
 type stockOverviewInput struct {
@@ -32,17 +31,17 @@ type stockOverviewInput struct {
 type StockOverview struct {
 	SKU       string `v:"sku"`
 	OnHand    int64  `v:"on_hand"`
-	Reserved  int64  `v:"reserved"`
+	Reserved  int64  `v:"reserved"` // the reserved units
 	ATP       int64  `v:"atp"`
 	InTransit int64  `v:"in_transit"`
 
-	Places     []inventory.StockPlace `v:"places"`
-	PlaceCount int64                  `v:"place_count"` // of all pages
+	Places     []inventory.StockPlace `v:"places"`      // the stock in each listed pool
+	PlaceCount int64                  `v:"place_count"` // the number of pools on all pages
 
-	Inbound        []event.Inbound   `v:"inbound"` // the earliest first, and then the other goods in transit without a time
-	HasMoreInbound bool              `v:"more_inbound"`
-	Unmet          []inventory.Unmet `v:"unmet"` // the latest day first
-	HasMoreUnmet   bool              `v:"more_unmet"`
+	Inbound        []event.Inbound   `v:"inbound"`      // the earliest first, and then the other goods in transit without a time
+	HasMoreInbound bool              `v:"more_inbound"` // whether some expected supply is not listed
+	Unmet          []inventory.Unmet `v:"unmet"`        // the latest day first
+	HasMoreUnmet   bool              `v:"more_unmet"`   // whether some unmet demand is not listed
 }
 
 func (a *stockAPI) getOverview(ctx context.Context, in *stockOverviewInput) (*route.RawResponse, error) {
