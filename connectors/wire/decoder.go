@@ -28,6 +28,9 @@ type Decoder struct {
 	readFoundingLevel func() int  // see FollowFoundingLevel; may be nil
 	isNewCluster      atomic.Bool // readFoundingLevel has reached feature.Subjects
 
+	recipientTypes   []string // see SealRecipients
+	storesRecipients func() bool
+
 	takesReports bool // a custom topology takes the shipped tags.read
 	replays      bool // see UseReplayClock
 

@@ -12,7 +12,8 @@
 // Privacy begins here. Identifiers of persons leave Decode only as keyed
 // pseudonyms ([Pseudonymiser]); every string field of an input event has a privacy
 // class in its tag (docs/reference/declaring-events.md). Rejects show only the fields that
-// shown.go selects, and of these only values that look like codes.
+// shown.go selects, and of these only values that look like codes. The values of chosen identifier types are
+// also kept, encrypted (recipient.go).
 //
 // Package document checks JSON and MessagePack and cuts them into the same
 // nodes; from there on there is one path. Types are decoded and encoded

@@ -19,6 +19,8 @@ type Encoder struct {
 	topics  map[string]string
 	program string
 	privacy *Pseudonymiser
+
+	recipientTypes []string
 }
 
 // Version is the version of this package's rules: what is refused, how
@@ -35,6 +37,9 @@ type EncoderConfig struct {
 	Program string
 	// Privacy makes the codes of coupons. Without it they are left empty.
 	Privacy *Pseudonymiser
+	// RecipientTypes are the identifier types whose values the encoder decrypts. It omits all other recipients. Set it
+	// only for records that go to Kafka.
+	RecipientTypes []string
 }
 
 // Validate reports every fault.
@@ -42,6 +47,9 @@ func (c *EncoderConfig) Validate() error {
 	var faults []error
 	if c.Cluster == "" {
 		faults = append(faults, errors.New("wire: the encoder's cluster name is missing"))
+	}
+	if len(c.RecipientTypes) > 0 && c.Privacy == nil {
+		faults = append(faults, errors.New("wire: the encoder has recipient types, but no key"))
 	}
 	for alias, name := range c.Topics {
 		if name == "" {
@@ -58,7 +66,8 @@ func NewEncoder(cfg EncoderConfig) (*Encoder, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	return &Encoder{source: "anabranch/" + cfg.Cluster, topics: cfg.Topics, program: cfg.Program, privacy: cfg.Privacy}, nil
+	return &Encoder{source: "anabranch/" + cfg.Cluster, topics: cfg.Topics, program: cfg.Program, privacy: cfg.Privacy,
+		recipientTypes: cfg.RecipientTypes}, nil
 }
 
 // Encode implements [connectors.Encoder]. The payload must be decoded.
@@ -124,7 +133,7 @@ func (e *Encoder) appendValue(b []byte, r *operators.Record) []byte {
 	if d, ok := r.Payload.Value.(*operators.DeadLetter); ok {
 		e.writeDeadLetter(&w, d)
 	} else {
-		e.addCouponCode(r.Payload.Value).Visit(&w)
+		e.openRecipients(e.addCouponCode(r.Payload.Value)).Visit(&w)
 		w.BeginStruct("cause")
 		e.writeCause(&w, &r.Cause)
 		w.EndStruct()

@@ -133,6 +133,9 @@ func (tx *txn) decodePayload(k *kind) operators.Event {
 		return tx.rejectRecord(in.code)
 	}
 	in.flushStrings()
+	if len(in.sealed) > 0 {
+		in.addSealed(tx.event.Payload.Value)
+	}
 	if click, ok := tx.event.Payload.Value.(*event.Click); ok && (click.UTM != nil || in.taggedURL != nil) {
 		in.completeLanding(click)
 	}

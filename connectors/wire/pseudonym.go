@@ -27,6 +27,7 @@ type Pseudonymiser struct {
 	macs        sync.Pool       // of *mac
 	hashers     sync.Pool       // of *keyed.Hasher
 	coupons     *couponKey
+	recipients  *recipientKey
 	fingerprint string
 
 	from     state.Time     // event time from which this version of the key is used
@@ -102,6 +103,7 @@ func newPseudonymiser(cfg Privacy) *Pseudonymiser {
 		previousCoupons = p.previous.coupons
 	}
 	p.coupons = newCouponKey(cfg.Key.secret, cfg.Key.from, previousCoupons)
+	p.recipients = newRecipientKey(cfg.Key.secret)
 	p.macs.New = func() any { return &mac{hash: hmac.New(sha256.New, cfg.Key.secret)} }
 	p.hashers.New = func() any { return cfg.Key.Hasher() }
 	blocked := cfg.Blocked

@@ -34,9 +34,10 @@ type reader struct {
 	accountPrefix string // see [connectors.RawRecord]
 	keepsFormer   bool   // its KeepsFormerPseudonyms
 
-	respelled    []respelling // of all lists of the event
-	unknownWords []string     // see noteUnknownWord
-	taggedURL    []byte       // the event's URL if it has a query or a fragment; it points into the record
+	respelled    []respelling       // of all lists of the event
+	sealed       []event.Identifier // see noteRecipient
+	unknownWords []string           // see noteUnknownWord
+	taggedURL    []byte             // the event's URL if it has a query or a fragment; it points into the record
 
 	byName   Field  // see findRulesByName
 	currency string // the last one that was found valid
@@ -97,6 +98,7 @@ func (r *reader) reset() {
 	clear(r.outer[:cap(r.outer)])
 	r.texts, r.buffer, r.people, r.frame = r.texts[:0], r.buffer[:0], r.people[:0], frame{}
 	r.kind, r.respelled, r.taggedURL = nil, nil, nil
+	r.sealed = nil
 }
 
 // failField records the first fault.

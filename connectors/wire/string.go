@@ -278,6 +278,9 @@ func (r *reader) addIdentifier(i uint32, typ, value []byte, given bool) {
 		return
 	}
 	who.valueTo = len(r.buffer)
+	if len(r.decoder.recipientTypes) > 0 {
+		r.noteRecipient(&who, string(value))
+	}
 	r.people = append(r.people, who)
 }
 

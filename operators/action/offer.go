@@ -68,7 +68,7 @@ func (o *Operator) offerAction(c operators.Context, tx *txn, x *candidate, proba
 	e := &event.ActionOffered{Customer: c.Key(), Action: x.rule.Action, To: x.to, Trigger: tx.trigger.Kind,
 		Message: tx.composeMessage(x, &facts), Facts: facts, Score: x.score, Rule: x.rule.Rule, Policy: tx.policyRef(),
 		Valid: tx.triggerTime() + x.rule.Valid, Causes: tx.causes, Probability: probability}
-	id := o.Offered.Emit(c, c.Key(), e)
+	id := o.Offered.Emit(c, c.Key(), tx.addRecipients(e))
 	o.RegisterAlert.Emit(c, id, &event.AlertRegistered{Alert: id, Customer: c.Key(), First: id})
 	tx.recordContact(id, x.rule)
 	if x.rule.Purpose == event.PurposeMarketing {
@@ -87,6 +87,17 @@ func (o *Operator) offerAction(c operators.Context, tx *txn, x *candidate, proba
 	if len(a.Escalation) > 0 {
 		o.escalateTimer.Set(c, id, tx.now+a.Escalation[0].After)
 	}
+}
+
+// addRecipients returns an offer as it is published. The stored offer has no recipients, and neither has one to an
+// employee.
+func (tx *txn) addRecipients(e *event.ActionOffered) *event.ActionOffered {
+	if len(tx.profile.Recipients) == 0 || e.To.Role != "" || !isProfileOf(tx.profile, e.Customer) {
+		return e
+	}
+	addressed := *e
+	addressed.Recipients = tx.profile.Recipients
+	return &addressed
 }
 
 // trimTrigger keeps the fields that rules and addressing need.

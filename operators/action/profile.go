@@ -51,7 +51,11 @@ func (s *StoredProfile) MostBytes() int {
 	if s.ranker != nil {
 		return s.mostBytes
 	}
-	return new(state.SizeBound).Measure(math.MaxUint8, s)
+	size := new(state.SizeBound).Measure(math.MaxUint8, s) // that level omits the recipients
+	for _, r := range s.profile.Recipients {
+		size += itemBytes + len(r.Type) + len(r.Sealed)
+	}
+	return size
 }
 
 // storeProfile keeps a trigger's profile for reminders. One of a former id never replaces another.

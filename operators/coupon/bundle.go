@@ -28,7 +28,8 @@ func (tx *txn) continueBundle(q *Queued) *Hold {
 		}
 	}
 	if len(q.Coupons) > 0 {
-		tx.o.Bundled.Emit(tx.c, tx.recordKey(), &event.CouponsBundled{Customer: tx.c.Key(), District: bundle.District, Coupons: q.Coupons})
+		tx.o.Bundled.Emit(tx.c, tx.recordKey(), &event.CouponsBundled{Customer: tx.c.Key(), District: bundle.District, Coupons: q.Coupons,
+			Recipients: q.Request.Recipients})
 	}
 	return nil
 }
@@ -67,7 +68,7 @@ func (tx *txn) extendBundle(q *Queued, granted bool) {
 		return
 	}
 	tx.head.BundleDay = max(tx.head.BundleDay, tx.dayOf(&q.Request))
-	g := &event.CouponGranted{District: bundle.District}
+	g := &event.CouponGranted{District: bundle.District, Recipients: q.Request.Recipients}
 	tx.grantCoupon(h, g)
 	q.Coupons = append(slices.Clip(q.Coupons), event.BundledCoupon{Coupon: g.Coupon, Campaign: h.Campaign, Brand: h.Brand, Medium: bundle.Brands[q.Brand].Medium})
 	q.Brand, q.Tried = q.Brand+1, ""

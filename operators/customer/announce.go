@@ -65,6 +65,7 @@ func (an *announcer) assignMember(key, label string, a *Assignment) {
 	}
 	if !a.Founder {
 		an.states.withdrawState(&r.Member)
+		r.RecipientsHash = 0
 	}
 	if a.HoldOuts != nil {
 		an.ledgers.recordChange(&r, a.HoldOuts, an.policies.holdOuts)

@@ -20,12 +20,15 @@ func (v *view) assemble(o *Operator) {
 	v.consents = consentStore{call: c, consents: o.consents, latestConsents: o.latestConsents}
 	v.traits = traitStore{call: c, traits: o.traits, latestTraits: o.latestTraits}
 	v.ledgers = ledgerStore{call: c, ledgers: o.ledgers}
+	v.recipients = recipientStore{call: c, recipients: o.recipients}
 	v.profiles = profileReader{
 		call: c, histories: &v.histories, totals: &v.totals, consents: &v.consents,
 		traits: &v.traits, locations: o.Locations, calibration: o.Calibration, inactivityChecks: o.inactivityChecks,
 		catalogue: reference.Catalogue{Products: o.Products, Styles: o.Styles},
 	}
-	v.states = stateReader{call: c, histories: &v.histories, totals: &v.totals, consents: &v.consents}
+	v.states = stateReader{
+		call: c, histories: &v.histories, totals: &v.totals, consents: &v.consents, recipients: &v.recipients,
+	}
 	v.backlog = backlog{call: c, tasks: o.tasks, arrivals: o.arrivals}
 	v.forwarder = forwarder{
 		call: c, forward: o.Forward, seek: o.Seek, relaySteps: &o.relaySteps, forwardings: o.forwardings, relayQueue: o.relayQueue,
@@ -50,6 +53,7 @@ func (tx *txn) assemble(o *Operator) {
 	tx.data = memberData{
 		call: c, legacy: &tx.legacy, blocks: &tx.blocks, histories: &tx.histories, consents: &tx.consents,
 		traits: &tx.traits, converter: &tx.converter, journeys: &tx.journeys, ledgers: &tx.ledgers, brands: &tx.brands,
+		recipients: &tx.recipients,
 	}
 
 	tx.reporter = reporter{
@@ -57,7 +61,7 @@ func (tx *txn) assemble(o *Operator) {
 		valued: o.Valued, stageMoved: o.StageMoved, counted: o.Counted,
 	}
 	tx.segments = segmentFollower{
-		call: c, consents: &tx.consents, profiles: &tx.profiles,
+		call: c, consents: &tx.consents, profiles: &tx.profiles, recipients: &tx.recipients,
 		reporter: &tx.reporter, segmented: o.Segmented, segmentTimer: o.segmentTimer,
 	}
 	tx.listings = stateReporter{
@@ -71,7 +75,7 @@ func (tx *txn) assemble(o *Operator) {
 	tx.publisher = publisher{
 		call: c, profiles: &tx.profiles, journeys: &tx.journeys, surveys: &tx.surveys, reporter: &tx.reporter,
 		segments: &tx.segments, valuer: &tx.valuer, requestAction: o.RequestAction, requests: &o.Requests,
-		states: &tx.listings,
+		states: &tx.listings, recipients: &tx.recipients,
 	}
 
 	tx.linkIndex = linkIndex{call: c, awaited: o.awaited, withdrawn: o.withdrawn}
@@ -99,14 +103,14 @@ func (tx *txn) assemble(o *Operator) {
 		call: c, backlog: &tx.backlog, consents: &tx.consents, brands: &tx.brands, seek: o.Seek, alert: o.Alert,
 	}
 	tx.partitioner = partitioner{
-		call: c, guard: &tx.guard, publisher: &tx.publisher,
+		call: c, guard: &tx.guard, publisher: &tx.publisher, segments: &tx.segments, recipients: &tx.recipients,
 		inviter: &tx.inviter, mover: &tx.mover, regrouper: &tx.regrouper, brands: &tx.brands,
 	}
 	tx.eraser = eraser{
 		call: c, backlog: &tx.backlog, journeys: &tx.journeys, guard: &tx.guard, histories: &tx.histories, seek: o.Seek,
 		data: &tx.data, reporter: &tx.reporter, segments: &tx.segments, valuer: &tx.valuer,
 		linkIndex: &tx.linkIndex, partitioner: &tx.partitioner, placed: o.Placed, erase: o.Erase, erased: o.Erased,
-		states: &tx.listings,
+		states: &tx.listings, recipients: &tx.recipients,
 	}
 	tx.retention = retentionChecker{
 		call: c, backlog: &tx.backlog, profiles: &tx.profiles, consents: &tx.consents, traits: &tx.traits,
@@ -147,7 +151,9 @@ func (tx *txn) assemble(o *Operator) {
 		call: c, stays: &tx.stays,
 		profiles: &tx.profiles, journeys: &tx.journeys, publisher: &tx.publisher, saleLed: o.SaleLed,
 	}
-	tx.requests = requestRouter{call: c, journeys: &tx.journeys, agents: &tx.agents, requests: &o.Requests}
+	tx.requests = requestRouter{
+		call: c, journeys: &tx.journeys, agents: &tx.agents, recipients: &tx.recipients, requests: &o.Requests,
+	}
 	tx.linker = linker{
 		call: c, linkIndex: &tx.linkIndex, inviter: &tx.inviter, mover: &tx.mover, partitioner: &tx.partitioner,
 		passes: &tx.passes, updater: &tx.updater, forward: o.Forward, placed: o.Placed, alert: o.Alert,

@@ -33,6 +33,7 @@ func (pb *publisher) requestBundle(p event.CustomerProfile, lists *profile.Ranke
 		}
 	}
 	if len(bundle.Brands) > 0 {
-		pb.requests.Claim.Emit(pb.c, p.Customer, &event.CustomerRequest{Customer: p.Customer, Time: entered.Time, Bundle: bundle})
+		pb.requests.Claim.Emit(pb.c, p.Customer,
+			&event.CustomerRequest{Customer: p.Customer, Time: entered.Time, Bundle: bundle, Recipients: p.Recipients})
 	}
 }

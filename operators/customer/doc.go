@@ -57,6 +57,7 @@
 //	currencyConverter   money.go        the rates at which amounts were counted
 //	consentStore        consent.go      consents and refusals
 //	traitStore          trait.go        traits
+//	recipientStore      recipient.go    encrypted values, by which other systems know a customer
 //	journeyStore        journey.go      touches that may earn a share of a purchase
 //	ledgerStore         holdout.go      purchases and merges (holdoutmerge.go) during hold-outs
 //	brandKeeper         brands.go       what was done with each brand, by itself

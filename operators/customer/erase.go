@@ -17,6 +17,7 @@ type eraser struct {
 	*call
 	backlog     *backlog
 	journeys    *journeyStore
+	recipients  *recipientStore
 	data        *memberData
 	reporter    *reporter
 	segments    *segmentFollower
@@ -66,9 +67,10 @@ func (er *eraser) excludeMember(key string, m Member, e *event.MemberUpdated) {
 		er.submitTask(Task{Kind: taskRemove, Key: key, Other: e.Leave})
 		return
 	}
+	hadRecipients := er.recipients.hasRecipients()
 	er.removeMember(key, e.Leave)
 	er.partitioner.partitionHome(nil)
-	if er.policies.reviewsAll() { // those who stay have lost its facts and consents
+	if er.policies.reviewsAll() || hadRecipients { // those who stay have lost its facts, consents and value
 		er.segments.reviewHome()
 	}
 }
@@ -220,6 +222,7 @@ func (er *eraser) eraseMember(key string, at state.Time) {
 	er.states.withdrawState(&r.Member)
 	r.Erased, r.Customer, r.Stages = true, "", nil
 	r.TimelineRows, r.Consents, r.Whereabouts = 0, 0, Whereabouts{}
+	r.RecipientsHash = 0
 	er.roster.members.Set(er.c, key, r.Member)
 }
 

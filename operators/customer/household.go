@@ -123,6 +123,7 @@ func (er *eraser) emptyMember(key string, m Member) {
 			withdrawals = append(withdrawals, *withdrawal)
 		}
 	}
+	hadRecipients := er.recipients.hasRecipients()
 	er.data.deleteRows(key)
 	er.guard.consents.storeHandedConsents(key, withdrawals)
 	m.TimelineRows, m.Consents, m.Whereabouts = 0, int64(len(withdrawals)), Whereabouts{}
@@ -131,7 +132,7 @@ func (er *eraser) emptyMember(key string, m Member) {
 	er.roster.members.Set(er.c, key, m)
 	if er.large != nil {
 		er.large.Dirty = true
-	} else if er.policies.publishesStates {
+	} else if er.policies.publishesStates || hadRecipients {
 		er.segments.reviewHome()
 	}
 }

@@ -53,6 +53,8 @@ type Member struct {
 
 	// StateHash stands for the state that was last sent for OwnID. It is 0 if the id is not on the topic; see state.go.
 	StateHash uint64 `v:"state_hash" since:"feature.StateTopics" rare:"true"`
+	// RecipientsHash stands for the recipients that the action stage last got for OwnID; see recipient.go.
+	RecipientsHash uint64 `v:"recipients_hash" since:"feature.Recipients" rare:"true"`
 }
 
 // MostBytes implements operators.Sized.
@@ -71,8 +73,8 @@ func (m *Member) MostBytes() int {
 	if m.UnlinkedAt != 0 {
 		n += 12
 	}
-	if m.StateHash != 0 {
-		n += 64 // with the rare fields before it
+	if m.StateHash != 0 || m.RecipientsHash != 0 {
+		n += 80 // with the rare fields before them
 	}
 	if m.Retention != nil {
 		n += 48

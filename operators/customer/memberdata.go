@@ -13,15 +13,16 @@ import (
 // Only the records of brands travel apart, since they may be many: see [mover.handRecords].
 type memberData struct {
 	*call
-	legacy    *legacyRows
-	blocks    *blockStore
-	histories *historyStore
-	consents  *consentStore
-	traits    *traitStore
-	converter *currencyConverter
-	journeys  *journeyStore
-	ledgers   *ledgerStore
-	brands    *brandKeeper
+	legacy     *legacyRows
+	blocks     *blockStore
+	histories  *historyStore
+	consents   *consentStore
+	traits     *traitStore
+	recipients *recipientStore
+	converter  *currencyConverter
+	journeys   *journeyStore
+	ledgers    *ledgerStore
+	brands     *brandKeeper
 }
 
 // HandedMember is a member with all its rows.
@@ -36,6 +37,8 @@ type HandedMember struct {
 	Traits  []event.Trait   `v:"traits" since:"feature.Traits" rare:"true"`
 	Journey *credit.Journey `v:"journey" since:"feature.Credits" rare:"true"`
 	Ledger  *holdout.Ledger `v:"ledger" since:"feature.HoldOuts" rare:"true"`
+
+	Recipient *event.Recipient `v:"recipient" since:"feature.Recipients" rare:"true"`
 }
 
 // takeMember deletes and returns a member's rows.
@@ -48,6 +51,7 @@ func (md *memberData) takeMember(key string) HandedMember {
 	p.Consents = md.consents.takeConsents(key)
 	p.Traits, p.Journey = md.traits.takeTraits(key), md.journeys.takeJourney(key)
 	p.Ledger = md.ledgers.takeLedger(key)
+	p.Recipient = md.recipients.takeRecipient(key)
 	md.roster.members.Delete(md.c, key)
 	return p
 }
@@ -64,6 +68,7 @@ func (md *memberData) storeMember(p *HandedMember) {
 	md.traits.storeHandedTraits(key, p.Traits)
 	md.journeys.storeJourney(key, p.Journey)
 	md.ledgers.storeLedger(key, p.Ledger)
+	md.recipients.storeRecipient(key, p.Recipient)
 	md.consents.storeHandedConsents(key, p.Consents)
 }
 
@@ -76,6 +81,7 @@ func (md *memberData) deleteRows(key string) {
 	md.traits.takeTraits(key)
 	md.journeys.takeJourney(key)
 	md.ledgers.takeLedger(key)
+	md.recipients.takeRecipient(key)
 	for more := true; more; {
 		more = md.brands.DeleteRecords(key)
 	}

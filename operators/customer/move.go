@@ -91,7 +91,7 @@ func (mv *mover) handMembers(keys []string, to string, last bool) {
 		if m.OwnID == m.Customer || mv.c.Level() >= feature.LargeHomes { // an alias's leftover check would outlive an erasure
 			mv.valuer.cancelCheck(m.OwnID)
 		}
-		mayAwaitReview := m.Following != nil || mv.c.Level() >= feature.ErasedBuyers && mv.policies.reviewsAll()
+		mayAwaitReview := m.needsReviews() || mv.c.Level() >= feature.ErasedBuyers && mv.policies.reviewsAll()
 		if mayAwaitReview { // the new home sets its own
 			mv.segments.cancelReview(m.OwnID)
 		}

@@ -96,6 +96,8 @@ type Operator struct {
 	inactivityChecks operators.Table[InactivityCheck]     `name:"faded" rows:"2*MaxMembers" opts:"inline" erase:"by_handler"`       // row: customer
 	relayQueue       operators.Table[event.MemberUpdated] `name:"passing" rows:"100*MaxMembers" erase:"by_handler"`                 // row: that of the forwarding, sequence number
 
+	recipients operators.Table[event.Recipient] `name:"recipients" rows:"2*MaxMembers" erase:"by_handler"` // row: key
+
 	journeys operators.Table[credit.Journey] `name:"journeys" lifetime:"credit.JourneyLifetime" erase:"by_handler"` // row: key
 	ledgers  operators.Table[holdout.Ledger] `name:"hold_out_ledgers" rows:"2*MaxMembers" erase:"by_handler"`       // row: key
 

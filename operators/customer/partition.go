@@ -10,12 +10,14 @@ import (
 // partitioner divides a small home into customers, all within one call. A large home has a [passPlanner] for that.
 type partitioner struct {
 	*call
-	publisher *publisher
-	inviter   *inviter
-	mover     *mover
-	regrouper *regrouper
-	brands    *brandKeeper
-	guard     *consentGuard
+	publisher  *publisher
+	inviter    *inviter
+	mover      *mover
+	regrouper  *regrouper
+	brands     *brandKeeper
+	guard      *consentGuard
+	segments   *segmentFollower
+	recipients *recipientStore
 
 	residents []resident // of the current regrouping; the next one overwrites them
 }
@@ -51,6 +53,9 @@ func (pt *partitioner) partitionHome(because *event.LinkEvidence) {
 	}
 	if hasConsents {
 		pt.repeatSignUps(s)
+	}
+	if pt.recipients.hasRecipients() { // a refused link can contest one of them, and change no customer
+		pt.segments.reviewHome()
 	}
 	s.proposeRefused(refused)
 	pt.brands.ReviewAll("", pt.brands.countRecords())

@@ -15,13 +15,14 @@ import (
 // judged for segments, and asks the action stage what to do for them.
 type publisher struct {
 	*call
-	profiles *profileReader
-	journeys *journeyStore
-	reporter *reporter
-	segments *segmentFollower
-	states   *stateReporter
-	valuer   *valuer
-	surveys  *surveyRequester
+	profiles   *profileReader
+	recipients *recipientStore
+	journeys   *journeyStore
+	reporter   *reporter
+	segments   *segmentFollower
+	states     *stateReporter
+	valuer     *valuer
+	surveys    *surveyRequester
 
 	requestAction operators.Out[event.ActionTriggered]
 	requests      *identity.Requests
@@ -60,6 +61,7 @@ func (pb *publisher) publishCustomer(id string, membersChanged bool, trigger *ev
 	lists := pb.profiles.newRanker(list, now)
 	portrait := lists.BeginProfile(now)
 	pb.profiles.completeProfile(&portrait, list, at, now.Partial())
+	pb.addRecipients(&portrait, list)
 	if len(portrait.Cases) > 0 {
 		pb.profiles.dropLapsedCases(&portrait, now.Partial())
 	}
@@ -175,7 +177,7 @@ func (pb *publisher) resumeAllTimers() {
 
 // resumeTimers sets those of a customer's timers that they may lack.
 func (pb *publisher) resumeTimers(founder *Member) {
-	if pb.policies.reviewsAll() || founder.Following != nil {
+	if pb.policies.reviewsAll() || founder.needsReviews() {
 		pb.segments.reviewSoon(founder)
 	}
 	pb.valuer.resumeCheck(founder)

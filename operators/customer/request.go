@@ -9,8 +9,9 @@ import (
 // requestRouter handles the requests that reach a home through an identifier because they need its customer.
 type requestRouter struct {
 	*call
-	journeys *journeyStore
-	agents   *agentTracker
+	journeys   *journeyStore
+	agents     *agentTracker
+	recipients *recipientStore
 
 	requests *identity.Requests
 }
@@ -32,6 +33,10 @@ func (rr *requestRouter) deliverRequest(key string, m *Member, r *event.Customer
 		rr.journeys.updateJourneys(m.Customer, func(u *credit.Customer) { u.RequestEarlierPaths(key, r.Due) })
 	case r.Inquiry != nil:
 		rr.requests.Deliver(rr.c, rr.agents.answerInquiry(m, r), rr.roster.customerID(m.Customer))
+	case r.Claim != nil:
+		claim := *r
+		claim.Recipients = rr.recipients.listRecipients(m.Customer)
+		rr.requests.Deliver(rr.c, &claim, rr.roster.customerID(m.Customer))
 	default:
 		rr.requests.Deliver(rr.c, r, rr.roster.customerID(m.Customer))
 	}

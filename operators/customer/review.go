@@ -24,10 +24,21 @@ func (o *Operator) reviewCustomer(c operators.Context, id string) error {
 func (pb *publisher) reviewCustomer(id string) {
 	list := pb.roster.relevantMembers(id)
 	pb.segments.reviewSegments(id, list)
-	if pb.policies.publishesStates {
+	pb.refreshCustomer(id, list)
+}
+
+// refreshCustomer brings a customer's state, and the recipients of their reminders, up to date.
+func (pb *publisher) refreshCustomer(id string, list []resident) {
+	// The action stage keeps nothing under an id that is not published.
+	if i := founderIndex(list, id); i >= 0 && list[i].Published && pb.hasNewRecipients(&list[i].Member) {
+		pb.publishCustomer(id, false, &event.Fact{Kind: kindRegrouped, Time: pb.c.EventTime()})
+	} else if pb.policies.publishesStates {
 		pb.states.reportChange(id, list)
 	}
 }
+
+// needsReviews reports whether a founder has sent something that a review may have to correct.
+func (m *Member) needsReviews() bool { return m.Following != nil || m.RecipientsHash != 0 }
 
 // reviewForWalk answers a [livesegment.Walker]. Without a consent nobody is followed, so a walk for segments has
 // nothing to do in most homes.

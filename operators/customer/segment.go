@@ -22,9 +22,10 @@ type Following struct {
 // segmentFollower judges which live segments a customer is in, and tells [livesegment.Memberships] of changes.
 type segmentFollower struct {
 	*call
-	consents *consentStore
-	profiles *profileReader
-	reporter *reporter
+	consents   *consentStore
+	profiles   *profileReader
+	reporter   *reporter
+	recipients *recipientStore
 
 	segmented    operators.Out[livesegment.Segmented]
 	segmentTimer operators.Timer
@@ -106,7 +107,13 @@ func (sf *segmentFollower) listLiveSegments(founder *resident, list []resident) 
 }
 
 func (sf *segmentFollower) sendSegments(m *Member, segments []string, reason string) {
-	sf.segmented.Emit(sf.c, m.OwnID, &livesegment.Segmented{Segments: segments, Reason: reason, Policy: sf.policies.segments.policy.Version, Moves: m.Moves})
+	e := &livesegment.Segmented{Segments: segments, Reason: reason, Policy: sf.policies.segments.policy.Version, Moves: m.Moves}
+	switch reason {
+	case event.SegmentMerged, event.SegmentExcluded, event.SegmentErased, event.SegmentExpired: // the id is nobody's now
+	default:
+		e.Recipients = sf.recipients.listRecipients(m.Customer)
+	}
+	sf.segmented.Emit(sf.c, m.OwnID, e)
 }
 
 // endFollowing takes a member's own id out of all segments. It changes m, but does not store it.
@@ -136,7 +143,7 @@ func (sf *segmentFollower) reviewSoon(founder *Member) {
 // reviewHome is reviewSoon for all customers who are followed, or may have to be.
 func (sf *segmentFollower) reviewHome() {
 	sf.roster.members.Each(sf.c, "", func(_ string, m *Member) {
-		if m.Following != nil || sf.policies.reviewsAll() && m.OwnID == sf.roster.customerID(m.Customer) {
+		if m.needsReviews() || sf.policies.reviewsAll() && m.OwnID == sf.roster.customerID(m.Customer) {
 			sf.reviewSoon(m)
 		}
 	})

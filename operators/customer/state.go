@@ -26,9 +26,10 @@ type StateChanged struct {
 // stateReader finds what the topic must say about a customer. It writes nothing.
 type stateReader struct {
 	*call
-	histories *historyStore
-	totals    *runningTotals
-	consents  *consentStore
+	histories  *historyStore
+	totals     *runningTotals
+	consents   *consentStore
+	recipients *recipientStore
 }
 
 // readState returns a customer's state without their value, or nil if they don't belong on the topic.
@@ -49,8 +50,7 @@ func (sr *stateReader) readState(founder *resident, list []resident) *event.Cust
 	isListed := s.Tier != ""
 	if len(consents) > 0 {
 		for _, x := range event.ConsentsAt(operators.LevelOf(sr.r), consents).AlignSpellings() {
-			s.Consents = append(s.Consents,
-				event.ConsentChoice{Purpose: x.Purpose, Medium: x.Medium, Brand: x.Brand, Granted: x.Granted, Time: x.Time})
+			s.Consents = append(s.Consents, newConsentChoice(&x))
 			isListed = isListed || x.Granted || !hasExpired
 		}
 	}
@@ -60,7 +60,19 @@ func (sr *stateReader) readState(founder *resident, list []resident) *event.Cust
 	if founder.Following != nil {
 		s.Segments = founder.Following.Segments
 	}
+	s.Recipients = sr.recipients.listRecipients(founder.Customer)
 	return s
+}
+
+// newConsentChoice spells a withdrawal's wildcards as empty fields, so that consumers need only one rule.
+func newConsentChoice(x *event.Consent) event.ConsentChoice {
+	choice := event.ConsentChoice{Purpose: x.Purpose, Medium: x.Medium, Brand: x.Brand, Granted: x.Granted, Time: x.Time}
+	for _, field := range [...]*string{&choice.Purpose, &choice.Medium, &choice.Brand} {
+		if !x.Granted && *field != "" && event.IsWildcard(*field) {
+			*field = ""
+		}
+	}
+	return choice
 }
 
 func (sr *stateReader) hasFacts(label string, list []resident) bool {
@@ -96,7 +108,7 @@ func hashState(s *event.CustomerState) uint64 {
 	if s == nil {
 		return 0
 	}
-	numbers := []int64{int64(len(s.Segments))}
+	numbers := []int64{int64(len(s.Segments)), int64(hashRecipients(s.Recipients))}
 	texts := append([]string{s.Tier, s.Stage}, s.Segments...)
 	for _, x := range s.Consents {
 		granted := int64(0)

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -47,6 +48,8 @@ type stateConsumer struct {
 	plan    *topology.Plan
 	latest  map[string]*event.CustomerState
 	records []*operators.Record // of all topics
+
+	seals bool // accounts and contacts come with their key as their encrypted value
 }
 
 func newStateConsumer(t *testing.T, hasLargeHomes bool, groups int, seed uint64) *stateConsumer {
@@ -82,6 +85,16 @@ func (s *stateConsumer) takeRecords(typ string) []*operators.Record {
 // send leaves some of the event's messages in flight.
 func (s *stateConsumer) send(typ string, e state.Visitable) { s.sendEvent(happening{typ: typ, e: e}) }
 
+func (s *stateConsumer) parseKeys(keys []string) []event.Identifier {
+	ids := parseKeys("", keys...)
+	for i := range ids {
+		if s.seals && identity.NamesPerson(keys[i]) {
+			ids[i].Sealed = keys[i]
+		}
+	}
+	return ids
+}
+
 func (s *stateConsumer) publishPolicy(p *event.PolicyPublished) { s.send("policy.published", p) }
 
 func (s *stateConsumer) switchTopic(isOn bool) {
@@ -91,18 +104,18 @@ func (s *stateConsumer) switchTopic(isOn bool) {
 }
 
 func (s *stateConsumer) buy(amount int64, at state.Time, keys ...string) {
-	s.send("person.told", &event.ActivityRecorded{Identifiers: parseKeys("", keys...), Fact: event.Fact{
+	s.send("person.told", &event.ActivityRecorded{Identifiers: s.parseKeys(keys), Fact: event.Fact{
 		Kind: "sale.completed", Time: at, Receipt: fmt.Sprint(s.Now()), Channel: "own_store", SKU: "mug", Quantity: 1,
 		Amount: state.Decimal(amount) * state.One}})
 }
 
 func (s *stateConsumer) consent(isGranted bool, keys ...string) {
 	s.send("consent.changed",
-		&event.ConsentChanged{Identifiers: parseKeys("", keys...), Purpose: "marketing", Granted: isGranted})
+		&event.ConsentChanged{Identifiers: s.parseKeys(keys), Purpose: "marketing", Granted: isGranted})
 }
 
 func (s *stateConsumer) logIn(keys ...string) {
-	s.send("identity.linked", &event.IdentityLinked{Identifiers: parseKeys("", keys...), Rule: "login", Authenticated: true})
+	s.send("identity.linked", &event.IdentityLinked{Identifiers: s.parseKeys(keys), Rule: "login", Authenticated: true})
 }
 
 func (s *stateConsumer) split(keys ...string) {

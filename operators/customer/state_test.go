@@ -137,6 +137,16 @@ func TestStatesCatchUpAfterTheTopicWasOff(t *testing.T) {
 	})
 }
 
+func TestWildcardWithdrawalIsPublishedAsEmpty(t *testing.T) {
+	s := newStateConsumer(t, false, 1, 1)
+	s.switchTopic(true)
+	s.send("consent.changed", &event.ConsentChanged{Identifiers: parseKeys("", "email:ann"), Purpose: "*", Medium: "all"})
+	s.expectStates("after the withdrawal", []string{"email:ann"}, "email:ann / [] =false")
+	if medium := s.latest[identity.CustomerID("email:ann", 0)].Consents[0].Medium; medium != "" {
+		t.Errorf("the medium is %q; want it empty", medium)
+	}
+}
+
 func (s *stateConsumer) limitRetention() {
 	p := policy.Default(policy.NameIdentity).Identity
 	p.SharedAbove, p.AnonymousRetention, p.KnownRetention = 2, 2*state.Day, 2*state.Day
@@ -195,6 +205,7 @@ func TestLatestStatesEqualTheHomes(t *testing.T) {
 	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			s, r := newStateConsumer(t, seed%2 == 1, 4, seed), rand.New(rand.NewPCG(seed, 6))
+			s.seals = seed%4 >= 2
 			s.limitRetention()
 			for round := range 8 {
 				startsOff := round == 0 || r.IntN(4) == 0

@@ -155,6 +155,8 @@ func (tx *txn) dispatchMessage(e *event.MemberUpdated) {
 	case e.Survey != nil:
 		tx.eraser.answerSurvey(e.Identifier, &m, e.Survey)
 	case m.Erased:
+	case e.Recipient != nil:
+		tx.publisher.recordRecipient(e.Identifier, &m, e.Recipient.Sealed)
 	case e.WantsState:
 		tx.listings.repeatState(&m)
 	case e.Route != nil && e.Route.Kind == event.RouteEmpty:

@@ -9,18 +9,19 @@ import (
 type view struct {
 	call
 
-	stays     stayIndex
-	legacy    legacyRows
-	blocks    blockStore
-	histories historyStore
-	totals    runningTotals
-	consents  consentStore
-	traits    traitStore
-	ledgers   ledgerStore
-	profiles  profileReader
-	states    stateReader
-	backlog   backlog
-	forwarder forwarder
+	stays      stayIndex
+	legacy     legacyRows
+	blocks     blockStore
+	histories  historyStore
+	totals     runningTotals
+	consents   consentStore
+	traits     traitStore
+	ledgers    ledgerStore
+	recipients recipientStore
+	profiles   profileReader
+	states     stateReader
+	backlog    backlog
+	forwarder  forwarder
 }
 
 // newView begins a query. To build profiles it must also load their policies.

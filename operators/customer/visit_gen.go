@@ -154,6 +154,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.forwardings = operators.Keeps[Forwarding](d, "moved", operators.Inline(), operators.MaxRows(100*MaxMembers), operators.Erase("by_handler"))
 	o.inactivityChecks = operators.Keeps[InactivityCheck](d, "faded", operators.Inline(), operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
 	o.relayQueue = operators.Keeps[event.MemberUpdated](d, "passing", operators.MaxRows(100*MaxMembers), operators.Erase("by_handler"))
+	o.recipients = operators.Keeps[event.Recipient](d, "recipients", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
 	o.journeys = operators.Keeps[credit.Journey](d, "journeys", operators.Lifetime(credit.JourneyLifetime), operators.Erase("by_handler"))
 	o.ledgers = operators.Keeps[holdout.Ledger](d, "hold_out_ledgers", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
 	o.partials = operators.Keeps[profile.PartialProfile](d, "partials", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
@@ -515,21 +516,24 @@ func (x *Member) Visit(v state.Visitor) {
 		e.End(e.Fields(16).String(x.OwnID).Int(int64(x.FirstSeen)).String(x.Customer).Bool(x.Published).String(x.AliasOf).Int(x.Version).String(x.Tier).String(x.Stage).
 			String(x.Strategy).Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).Bool(x.Identified).Int(x.TimelineRows).Int(x.Consents).
 			Struct(e, &x.Whereabouts).Int(x.Moves).Bool(x.Erased))
-		if e.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
+		if e.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
 			e.End(e.Fields(1).Optional(e, x.Following != nil, x.Following))
 		}
-		if e.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
+		if e.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
 			e.End(e.Fields(7).Bool(x.IsFirstIndirect).Int(int64(x.FirstDirect)).Int(int64(x.ContestedSince)).Bool(x.LacksRetailerEvent).Bool(x.WasSplitOff).
 				Structs(e, len(x.Splits), func(i int) state.Visitable { return &x.Splits[i] }).Int(int64(x.UnlinkedAt)))
 		}
-		if e.Level() >= feature.Retention && (x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
+		if e.Level() >= feature.Retention && (x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
 			e.End(e.Fields(1).Optional(e, x.Retention != nil, x.Retention))
 		}
-		if e.Level() >= feature.EarnedValue && (x.IsTierEarned || x.StateHash != 0) {
+		if e.Level() >= feature.EarnedValue && (x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
 			e.End(e.Fields(1).Bool(x.IsTierEarned))
 		}
-		if e.Level() >= feature.StateTopics && (x.StateHash != 0) {
+		if e.Level() >= feature.StateTopics && (x.StateHash != 0 || x.RecipientsHash != 0) {
 			e.End(e.Fields(1).Uint(x.StateHash))
+		}
+		if e.Level() >= feature.Recipients && (x.RecipientsHash != 0) {
+			e.End(e.Fields(1).Uint(x.RecipientsHash))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).String(&x.OwnID).Int((*int64)(&x.FirstSeen)).String(&x.Customer).Bool(&x.Published).String(&x.AliasOf).Int(&x.Version).String(&x.Tier).
@@ -555,22 +559,28 @@ func (x *Member) Visit(v state.Visitor) {
 		if d.Level() >= feature.StateTopics && d.VisitsRare(false) {
 			d.Fields(1).Uint(&x.StateHash)
 		}
+		if d.Level() >= feature.Recipients && d.VisitsRare(false) {
+			d.Fields(1).Uint(&x.RecipientsHash)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(88+len(x.OwnID)+len(x.Customer)+len(x.AliasOf)+len(x.Tier)+len(x.Stage)+len(x.Strategy)).
 			AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).AddStruct(true, &x.Whereabouts)
-		if b.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
+		if b.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
 			b.Add(5).AddStruct(x.Following != nil, x.Following)
 		}
-		if b.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
+		if b.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
 			b.Add(35).AddStructs(len(x.Splits), func(i int) state.Visitable { return &x.Splits[i] })
 		}
-		if b.Level() >= feature.Retention && (x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
+		if b.Level() >= feature.Retention && (x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
 			b.Add(5).AddStruct(x.Retention != nil, x.Retention)
 		}
-		if b.Level() >= feature.EarnedValue && (x.IsTierEarned || x.StateHash != 0) {
+		if b.Level() >= feature.EarnedValue && (x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
 			b.Add(1)
 		}
-		if b.Level() >= feature.StateTopics && (x.StateHash != 0) {
+		if b.Level() >= feature.StateTopics && (x.StateHash != 0 || x.RecipientsHash != 0) {
+			b.Add(9)
+		}
+		if b.Level() >= feature.Recipients && (x.RecipientsHash != 0) {
 			b.Add(9)
 		}
 	} else {
@@ -590,10 +600,10 @@ func (x *Member) Visit(v state.Visitor) {
 		state.VisitStruct(v, "stay", &x.Whereabouts)
 		v.Int("moves", &x.Moves)
 		v.Bool("erased", &x.Erased)
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
 			state.VisitOptional(v, "following", &x.Following)
 		}
-		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
 			v.Bool("first_indirect", &x.IsFirstIndirect)
 			v.Time("first_direct", &x.FirstDirect)
 			v.Time("contested", &x.ContestedSince)
@@ -602,14 +612,17 @@ func (x *Member) Visit(v state.Visitor) {
 			state.VisitStructs(v, "splits", &x.Splits)
 			v.Time("unlinked_at", &x.UnlinkedAt)
 		}
-		if v.Level() >= feature.Retention && state.VisitsRare(v, x.Retention != nil || x.IsTierEarned || x.StateHash != 0) {
+		if v.Level() >= feature.Retention && state.VisitsRare(v, x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
 			state.VisitOptional(v, "retention", &x.Retention)
 		}
-		if v.Level() >= feature.EarnedValue && state.VisitsRare(v, x.IsTierEarned || x.StateHash != 0) {
+		if v.Level() >= feature.EarnedValue && state.VisitsRare(v, x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
 			v.Bool("tier_earned", &x.IsTierEarned)
 		}
-		if v.Level() >= feature.StateTopics && state.VisitsRare(v, x.StateHash != 0) {
+		if v.Level() >= feature.StateTopics && state.VisitsRare(v, x.StateHash != 0 || x.RecipientsHash != 0) {
 			v.Uint("state_hash", &x.StateHash)
+		}
+		if v.Level() >= feature.Recipients && state.VisitsRare(v, x.RecipientsHash != 0) {
+			v.Uint("recipients_hash", &x.RecipientsHash)
 		}
 	}
 }
@@ -664,14 +677,17 @@ func (x *HandedMember) Visit(v state.Visitor) {
 		if e.Level() >= feature.CustomerHistory {
 			e.End(e.Fields(1).Optional(e, x.History != nil, x.History))
 		}
-		if e.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Journey != nil || x.Ledger != nil) {
+		if e.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Journey != nil || x.Ledger != nil || x.Recipient != nil) {
 			e.End(e.Fields(1).Structs(e, len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] }))
 		}
-		if e.Level() >= feature.Credits && (x.Journey != nil || x.Ledger != nil) {
+		if e.Level() >= feature.Credits && (x.Journey != nil || x.Ledger != nil || x.Recipient != nil) {
 			e.End(e.Fields(1).Optional(e, x.Journey != nil, x.Journey))
 		}
-		if e.Level() >= feature.HoldOuts && (x.Ledger != nil) {
+		if e.Level() >= feature.HoldOuts && (x.Ledger != nil || x.Recipient != nil) {
 			e.End(e.Fields(1).Optional(e, x.Ledger != nil, x.Ledger))
+		}
+		if e.Level() >= feature.Recipients && (x.Recipient != nil) {
+			e.End(e.Fields(1).Optional(e, x.Recipient != nil, x.Recipient))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Identifier)
@@ -691,6 +707,9 @@ func (x *HandedMember) Visit(v state.Visitor) {
 		if d.Level() >= feature.HoldOuts && d.VisitsRare(false) {
 			state.VisitOptional(v, "ledger", &x.Ledger)
 		}
+		if d.Level() >= feature.Recipients && d.VisitsRare(false) {
+			state.VisitOptional(v, "recipient", &x.Recipient)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25+len(x.Identifier)).AddStruct(true, &x.Member).AddStruct(true, &x.Partial).
 			AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
@@ -698,14 +717,17 @@ func (x *HandedMember) Visit(v state.Visitor) {
 		if b.Level() >= feature.CustomerHistory {
 			b.Add(5).AddStruct(x.History != nil, x.History)
 		}
-		if b.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Journey != nil || x.Ledger != nil) {
+		if b.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Journey != nil || x.Ledger != nil || x.Recipient != nil) {
 			b.Add(5).AddStructs(len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] })
 		}
-		if b.Level() >= feature.Credits && (x.Journey != nil || x.Ledger != nil) {
+		if b.Level() >= feature.Credits && (x.Journey != nil || x.Ledger != nil || x.Recipient != nil) {
 			b.Add(5).AddStruct(x.Journey != nil, x.Journey)
 		}
-		if b.Level() >= feature.HoldOuts && (x.Ledger != nil) {
+		if b.Level() >= feature.HoldOuts && (x.Ledger != nil || x.Recipient != nil) {
 			b.Add(5).AddStruct(x.Ledger != nil, x.Ledger)
+		}
+		if b.Level() >= feature.Recipients && (x.Recipient != nil) {
+			b.Add(5).AddStruct(x.Recipient != nil, x.Recipient)
 		}
 	} else {
 		v.String("identifier", &x.Identifier)
@@ -716,14 +738,17 @@ func (x *HandedMember) Visit(v state.Visitor) {
 		if v.Level() >= feature.CustomerHistory {
 			state.VisitOptional(v, "history", &x.History)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, len(x.Traits) > 0 || x.Journey != nil || x.Ledger != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, len(x.Traits) > 0 || x.Journey != nil || x.Ledger != nil || x.Recipient != nil) {
 			state.VisitStructs(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Journey != nil || x.Ledger != nil) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Journey != nil || x.Ledger != nil || x.Recipient != nil) {
 			state.VisitOptional(v, "journey", &x.Journey)
 		}
-		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, x.Ledger != nil) {
+		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, x.Ledger != nil || x.Recipient != nil) {
 			state.VisitOptional(v, "ledger", &x.Ledger)
+		}
+		if v.Level() >= feature.Recipients && state.VisitsRare(v, x.Recipient != nil) {
+			state.VisitOptional(v, "recipient", &x.Recipient)
 		}
 	}
 }

@@ -19,9 +19,11 @@ func (o *Operator) linkIdentifiers(c operators.Context, e *event.IdentityLinked)
 	}
 	tx := o.beginTxn(c)
 	isAdmitted := tx.admitEvent(c.EventTime(), e.Authenticated)
+	tx.sendRecipients(e.Identifiers, c.EventTime())
 	tx.mayBeGuest = c.Level() >= feature.Guests
 	tx.linkToAnchor(e.Identifiers, &event.LinkEvidence{Source: c.Cause().Source, ID: c.Cause().ID, Rule: tx.respellRule(e.Rule),
 		Time: c.EventTime(), Authenticated: e.Authenticated})
+	tx.repeatRecipients(e.Identifiers, c.EventTime())
 	expirer{tx}.reportRepeatedLink()
 	if e.Timezone != "" && c.Level() >= feature.CustomerZones {
 		reportTimezone(tx, e, isAdmitted)

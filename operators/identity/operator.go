@@ -338,10 +338,12 @@ func validateIdentifiers(ids []event.Identifier, least int) error {
 
 // linkCooccurring links the identifiers of one event. The link is authenticated if all are.
 func (tx *txn) linkCooccurring(ids []event.Identifier, t state.Time, source, id string) {
+	tx.sendRecipients(ids, t)
 	if len(ids) < 2 {
 		return
 	}
 	tx.linkToAnchor(ids, &event.LinkEvidence{Source: source, ID: id, Rule: RuleTogether, Time: t, Authenticated: areAuthenticated(ids)})
+	tx.repeatRecipients(ids, t)
 }
 
 // linkToAnchor links the strongest identifier with each of the others. If that is a phone number, an email address

@@ -179,6 +179,7 @@ func (o *Operator) routeMessage(c operators.Context, e *event.MemberUpdated) err
 		tx.sendRequest(&m)
 	case m.Consent != nil && !tx.admitEvent(m.Consent.Time, m.Consent.Granted):
 	case len(m.Traits) > 0 && !tx.admitEvent(m.Traits[0].Time, false):
+	case m.Recipient != nil && !tx.status.admitsRecipient(m.Recipient.Time):
 	case m.Fact != nil && tx.status.predatesReturn(m.Fact.Time):
 	case m.Follow, m.Leave != "": // it has left for good, and the home's answer is under way
 	case tx.status.Excluded == "":

@@ -69,7 +69,7 @@ func qualifyKey(ctx context.Context, key string) string {
 // it, so that a retry after an upgrade has the same hash.
 func claimOf(key string, placed *event.OrderPlaced) (*event.RequestMade, error) {
 	unbranded := *placed
-	unbranded.Customer = event.DropBrands(placed.Customer)
+	unbranded.Customer = event.DropSealed(event.DropBrands(placed.Customer))
 	payload := &atLevel{value: &unbranded, level: core.FirstLevel}
 	for check := new(state.LevelCheck); check.FindLostField(payload.value, payload.level) != ""; {
 		payload.level++

@@ -35,6 +35,9 @@ type Config struct {
 	Version     string
 	Warnings    []string // about unprotected ports, for the status
 
+	// RecipientTypes are the identifier types whose values appear in the records that go to Kafka.
+	RecipientTypes []string
+
 	// What the node warns of; see node.Config.
 	TLSFiles    []node.TLSFiles
 	FileChecks  []func() error
@@ -105,7 +108,7 @@ type Node struct {
 	Plan    *topology.Plan
 	Topics  map[string]string // alias → Kafka's name
 	Decoder connectors.Decoder
-	Encoder connectors.Encoder
+	Encoder connectors.Encoder // for the API, which shows no recipients
 	Metrics *metrics.Registry
 	Archive *archive.Config // nil if there is none
 
@@ -155,7 +158,7 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 	if err != nil {
 		return nil, parts, err
 	}
-	encoder, err := wire.NewEncoder(wire.EncoderConfig{Cluster: cfg.Cluster, Topics: cfg.Topics, Program: cfg.Version, Privacy: pseudonyms})
+	apiEncoder, kafkaEncoder, err := cfg.newEncoders(pseudonyms)
 	if err != nil {
 		return nil, parts, err
 	}
@@ -172,11 +175,12 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 		return node.LevelsOf(n.Node).ReadHighest()
 	})
 	decoder.FollowFoundingLevel(func() int { return node.LevelsOf(n.Node).ReadFounding() })
+	decoder.SealRecipients(cfg.RecipientTypes, (&recipientGate{node: func() *node.Node { return n.Node }}).isOpen)
 	schemas, err := cfg.newRegistry()
 	if err != nil {
 		return nil, parts, err
 	}
-	n = &Node{ID: cfg.ID, Plan: cfg.Plan, Topics: cfg.Topics, Decoder: decoder, Encoder: encoder, Metrics: cfg.Metrics, key: cfg.Key}
+	n = &Node{ID: cfg.ID, Plan: cfg.Plan, Topics: cfg.Topics, Decoder: decoder, Encoder: apiEncoder, Metrics: cfg.Metrics, key: cfg.Key}
 	if usesKafka {
 		n.broker = &cfg.Kafka
 	}
@@ -201,7 +205,7 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 		},
 		NewFetcher: cfg.NewFetcher, NewSink: cfg.NewSink, NewBrokerProbe: cfg.newBrokerProbe, Progress: cfg.Progress,
 		NewDecoder: func(t connectors.Topic) (connectors.Decoder, error) { return mapping.New(t, decoder, schemas) },
-		Decoder:    n.Decoder, Encoder: n.Encoder, Log: cfg.Log, Metrics: cfg.Metrics,
+		Decoder:    n.Decoder, Encoder: kafkaEncoder, Log: cfg.Log, Metrics: cfg.Metrics,
 	}, nil
 }
 

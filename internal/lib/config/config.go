@@ -108,6 +108,8 @@ type HTTP struct {
 type Privacy struct {
 	KeyFile     string
 	PhoneRegion string // "": numbers without a country code are kept as typed
+
+	RecipientTypes []string
 }
 
 // Peer configures the traffic between nodes.

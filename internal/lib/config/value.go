@@ -246,6 +246,16 @@ func CheckName(s string) error {
 	return nil
 }
 
+var identifierTypePattern = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,31}$`)
+
+// CheckIdentifierType rejects a name that no decoded identifier has as its type.
+func CheckIdentifierType(s string) error {
+	if !identifierTypePattern.MatchString(s) {
+		return fmt.Errorf("%q is not an identifier type in lower case, such as account", s)
+	}
+	return nil
+}
+
 func checkZone(s string) error {
 	if s == "" {
 		return nil // a chart may pass on a label that the machine lacks

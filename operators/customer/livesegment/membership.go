@@ -32,6 +32,8 @@ type Segmented struct {
 	Reason   string   `v:"reason"`
 	Policy   int64    `v:"policy"` // version
 	Moves    int64    `v:"moves"`  // of the founder: one home's lists arrive in order, but a later home's may overtake them
+
+	Recipients []event.Recipient `v:"recipients" since:"feature.Recipients" rare:"true"`
 }
 
 // Membership is what is published about a customer id.
@@ -52,7 +54,7 @@ func (o *Memberships) publishChanges(c operators.Context, e *Segmented) error {
 		for _, name := range names {
 			if !slices.Contains(except, name) {
 				out.Emit(c, c.Key(), &event.SegmentChanged{Customer: c.Key(), Segment: name, Reason: e.Reason,
-					Policy: event.PolicyRef{Name: policy.NameSegments, Version: e.Policy}})
+					Policy: event.PolicyRef{Name: policy.NameSegments, Version: e.Policy}, Recipients: e.Recipients})
 			}
 		}
 	}

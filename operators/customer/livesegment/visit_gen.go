@@ -41,16 +41,28 @@ func (o *Walker) Declare(d *operators.Declaration) {
 func (x *Segmented) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Strings(e, x.Segments).String(x.Reason).Int(x.Policy).Int(x.Moves))
+		if e.Level() >= feature.Recipients && (len(x.Recipients) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] }))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStrings(v, "segments", &x.Segments)
 		d.Fields(3).String(&x.Reason).Int(&x.Policy).Int(&x.Moves)
+		if d.Level() >= feature.Recipients && d.VisitsRare(false) {
+			state.VisitStructs(v, "recipients", &x.Recipients)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(28 + len(x.Reason)).AddStrings(x.Segments)
+		if b.Level() >= feature.Recipients && (len(x.Recipients) > 0) {
+			b.Add(5).AddStructs(len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] })
+		}
 	} else {
 		state.VisitStrings(v, "segments", &x.Segments)
 		v.String("reason", &x.Reason)
 		v.Int("policy", &x.Policy)
 		v.Int("moves", &x.Moves)
+		if v.Level() >= feature.Recipients && state.VisitsRare(v, len(x.Recipients) > 0) {
+			state.VisitStructs(v, "recipients", &x.Recipients)
+		}
 	}
 }
 

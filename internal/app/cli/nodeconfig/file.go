@@ -76,7 +76,8 @@ func (f *File) NodeConfig(dir *assembly.DataDir, httpAddr string, log *slog.Logg
 	c := f.Settings
 	cfg := assembly.Config{
 		ID: c.Node.ID, Cluster: c.Cluster.Name, Dir: dir.NodeDir(0), Key: dir.Key, PhoneRegion: c.Privacy.PhoneRegion,
-		Kafka: f.KafkaConfig(log), Topics: c.Topics, Starts: c.Starts, Delivery: c.Kafka.Delivery, OnGap: c.Kafka.OnGap,
+		RecipientTypes: c.Privacy.RecipientTypes,
+		Kafka:          f.KafkaConfig(log), Topics: c.Topics, Starts: c.Starts, Delivery: c.Kafka.Delivery, OnGap: c.Kafka.OnGap,
 		Peer: c.Node.Peer, Advertise: c.Node.Advertise, Join: c.Cluster.Join, HTTP: AdvertisedAddr(httpAddr, c.Node.AdvertisedPeer()),
 		Shards: c.Cluster.Shards, Groups: c.Cluster.Groups, Lateness: c.Kafka.Lateness, ResendWindow: c.Kafka.ResendWindow,
 		ReplicationFactor: c.Cluster.Factor(), Zone: c.Node.Zone, CopyRate: c.Limits.CopyRate, HealAfter: c.Cluster.HealAfter,

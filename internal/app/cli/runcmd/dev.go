@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/internal/app/assembly"
 	"anabranch.dev/internal/app/cli/nodeconfig"
 	"anabranch.dev/internal/app/cli/ui"
+	"anabranch.dev/internal/lib/config"
 )
 
 type devFlags struct {
@@ -23,6 +24,7 @@ type devFlags struct {
 	nodes, groups, kafkaPort             int
 	exactPort                            bool // --kafka-port was given
 	compression                          kafka.Compression
+	recipientTypes                       []string
 	registry                             registry.Config
 }
 
@@ -63,6 +65,8 @@ docs/operate/backup.md.`,
 		"port of the embedded broker, 0 for any; if the default is in use, the next free port")
 	cmd.Flags().Var(&f.compression, "kafka-compression", "compression of produced records: none, gzip, snappy, lz4 or zstd")
 	cmd.Flags().StringSliceVar(&f.registry.URLs, "schema-registry", nil, "`URL` of a schema registry, for topics in Avro, Protobuf or JSON Schema")
+	cmd.Flags().StringSliceVar(&f.recipientTypes, "recipient-types", nil,
+		"identifier `types`, such as email, whose values appear in the Kafka records about their customer")
 	cmd.Flags().StringVar(&f.durability, "durability", node.DurabilityDisk,
 		"disk: fsync the log before acknowledging; memory: fsync within 10 ms")
 	cmd.Flags().StringVar(&f.delivery, "delivery", node.ExactlyOnce,
@@ -102,6 +106,11 @@ docs/operate/backup.md.`,
 		}
 		if len(f.registry.URLs) > 0 && f.registry.Validate() != nil {
 			return ui.Usagef("--schema-registry: want http://HOST:PORT or https://HOST:PORT, without user or password")
+		}
+		for _, typ := range f.recipientTypes {
+			if err := config.CheckIdentifierType(typ); err != nil {
+				return ui.Usagef("--recipient-types: %v", err)
+			}
 		}
 		if err := f.resolveArchive(args); err != nil {
 			return err

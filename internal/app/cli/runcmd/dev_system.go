@@ -85,6 +85,7 @@ func (d *devSystem) open(ctx context.Context) (err error) {
 		cfg.Dir, cfg.Key, cfg.Kafka.Brokers, cfg.HTTP = d.dir.NodeDir(i), d.dir.Key, d.brokers, d.listeners[i].Addr().String()
 		cfg.Durability, cfg.Clock, cfg.Delivery, cfg.OnGap = d.flags.durability, d.flags.clock, d.flags.delivery, d.flags.onGap
 		cfg.Groups, cfg.HotMemory, cfg.Kafka.Compression, cfg.Log = d.flags.groups, d.flags.hotBytes, d.flags.compression, d.log
+		cfg.RecipientTypes = d.flags.recipientTypes
 		cfg.Progress = d.ports[i].SetProgress
 		cfg.Archive = d.configureArchive()
 		if len(d.flags.registry.URLs) > 0 {

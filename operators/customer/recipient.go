@@ -1,0 +1,129 @@
+package customer
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/policy"
+)
+
+// maxRecipients is the size of a small home, so it concerns only large ones.
+//
+// Limit (customers): Connected identifiers with an encrypted value that are considered as a customer's recipients.
+// Beyond (forgets recipients): The others are not named.
+const maxRecipients = 32
+
+// recipientStore keeps the encrypted value of an identifier with its member, so that the value follows merges, splits
+// and erasures as facts do. It reads no row in a home without such values, since a large home counts its reads.
+type recipientStore struct {
+	*call
+
+	recipients operators.Table[event.Recipient]
+}
+
+func (rs *recipientStore) hasRecipients() bool { return rs.recipients.Count(rs.r) > 0 }
+
+// findRecipient returns nil for a member without a value.
+func (rs *recipientStore) findRecipient(key string) *event.Recipient {
+	if !rs.hasRecipients() {
+		return nil
+	}
+	return rs.recipients.Stored(rs.r, key)
+}
+
+// storeRecipient does nothing for nil.
+func (rs *recipientStore) storeRecipient(key string, r *event.Recipient) {
+	if r != nil {
+		rs.recipients.Set(rs.c, key, *r)
+	}
+}
+
+// takeRecipient deletes and returns a member's value.
+func (rs *recipientStore) takeRecipient(key string) *event.Recipient {
+	stored := rs.findRecipient(key)
+	if stored == nil {
+		return nil
+	}
+	taken := *stored
+	rs.recipients.Delete(rs.c, key)
+	return &taken
+}
+
+// listRecipients returns the values of the customer with a label, without those that somebody else may receive.
+func (rs *recipientStore) listRecipients(label string) (list []event.Recipient) {
+	count := rs.recipients.Count(rs.r)
+	if count == 0 {
+		return nil
+	}
+	operators.CountForgotten(rs.r, "recipients", count-maxRecipients)
+	isAlone := rs.isOnlyCustomer(label)
+	for _, key := range rs.recipients.FirstKeys(rs.r, "", maxRecipients) {
+		m := rs.roster.members.Stored(rs.r, key)
+		if m.Customer == label && m.ContestedSince == 0 && (isAlone || !rs.hasOtherUser(key)) {
+			list = append(list, *rs.recipients.Stored(rs.r, key))
+		}
+	}
+	return list
+}
+
+// isOnlyCustomer is a shortcut for the usual home, in which no link was refused and nothing has changed hands.
+func (rs *recipientStore) isOnlyCustomer(label string) bool {
+	if rs.large != nil {
+		return false
+	}
+	isOnly := true
+	rs.roster.members.Each(rs.r, "", func(_ string, m *Member) { isOnly = isOnly && m.Customer == label })
+	rs.roster.links.Each(rs.r, "", func(_ string, l *Link) { isOnly = isOnly && !identity.IsReassignment(&l.Evidence) })
+	return isOnly
+}
+
+// hasOtherUser reports whether a member is contested, or has other users and no owner; see standing.go.
+func (rs *recipientStore) hasOtherUser(key string) bool {
+	guards := identity.NewGuards(policy.Identity(rs.r, rs.policies.table).Identity)
+	if guards.ClassOf(key) == identity.ClassAccount {
+		return false
+	}
+	u := rs.roster.readUsage(guards, key)
+	return u.contestedSince("") != 0 || len(u.companions) == 0 && len(u.others) > 0
+}
+
+// hashRecipients returns 0 for none.
+func hashRecipients(list []event.Recipient) uint64 {
+	if len(list) == 0 {
+		return 0
+	}
+	texts := make([]string, len(list))
+	for i := range list {
+		texts[i] = list[i].Sealed
+	}
+	return event.HashContent(nil, texts...)
+}
+
+// recordRecipient stores a member's value. Nearly every message repeats the stored one.
+func (pb *publisher) recordRecipient(key string, m *Member, sealed string) {
+	if stored := pb.recipients.findRecipient(key); stored == nil || stored.Sealed != sealed {
+		pb.recipients.storeRecipient(key, &event.Recipient{Type: identity.TypeOf(key), Sealed: sealed})
+		id := pb.roster.customerID(m.Customer)
+		pb.refreshCustomer(id, pb.roster.relevantMembers(id))
+	}
+}
+
+// addRecipients completes a profile for the action stage, which keeps a copy for its reminders. The founder remembers
+// the recipients of that copy, so that a review can replace it.
+func (pb *publisher) addRecipients(p *event.CustomerProfile, list []resident) {
+	i := founderIndex(list, p.Customer)
+	if i < 0 {
+		return
+	}
+	founder := &list[i]
+	p.Recipients = pb.recipients.listRecipients(founder.Customer)
+	if hash := hashRecipients(p.Recipients); hash != founder.RecipientsHash {
+		founder.RecipientsHash = hash
+		pb.roster.members.Set(pb.c, founder.key, founder.Member)
+	}
+}
+
+// hasNewRecipients reports whether a customer's recipients differ from those that the action stage has.
+func (pb *publisher) hasNewRecipients(founder *Member) bool {
+	return hashRecipients(pb.recipients.listRecipients(founder.Customer)) != founder.RecipientsHash
+}
