@@ -22,6 +22,9 @@ func formatCommentKey(t reflect.Type, field string) string {
 func readComments(root string, shapes []wire.Shape) (comments, error) {
 	packages := map[string]bool{}
 	for _, s := range shapes {
+		if len(s.Root.Members) == 0 { // such as a tombstone
+			packages[s.Root.Type.PkgPath()] = true
+		}
 		walkFields([]*wire.Field{s.Root}, "", func(f *wire.Field, _ string) bool {
 			packages[f.Owner.PkgPath()] = true
 			return true
