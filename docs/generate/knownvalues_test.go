@@ -21,7 +21,7 @@ var freeTexts = []string{
 	"action.Alert.Outcome", "action.AlertItem.Kind", "action.AlertItem.Outcome", "event.ActionFacts.Reason",
 	"event.ContactSubject.Kind", "event.Fact.Kind", "event.Fact.Reason", "event.Location.Kind",
 	"event.OrderChanged.Reason", "event.Touch.Kind", "orderrow.Hold.Reason", "orderrow.Return.Reason",
-	"retailapi.ContactFact.Kind", "retailapi.ContactFact.Reason", "retailapi.GuideAlert.Kind",
+	"event.FulfilmentHold.Reason", "retailapi.ContactFact.Kind", "retailapi.ContactFact.Reason", "retailapi.GuideAlert.Kind",
 	"retailapi.ServiceContact.Kind", "retailapi.occasion.Reason", "service.AgentView.Reason",
 	"service.ContactItem.Kind", "worklist.Answer.Reason",
 

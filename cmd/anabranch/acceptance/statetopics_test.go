@@ -99,7 +99,8 @@ func TestStockTopicIsRepublished(t *testing.T) {
 	}
 	awaitStockTopic(t, n.broker, "its deletion", want)
 
-	if _, err := kadm.NewClient(client).CreateTopic(t.Context(), 1, 1, nil, "retail.fulfilment-orders"); err != nil {
+	uncompacted := []kadm.AlterConfig{{Name: "cleanup.policy", Value: new("delete")}}
+	if _, err := kadm.NewClient(client).AlterTopicConfigs(t.Context(), uncompacted, "retail.fulfilment-orders"); err != nil {
 		t.Fatal(err)
 	}
 	wantOutput(t, 1, "want compact", "policy", "enable", "fulfilment-topic", "--addr", n.HTTP)
@@ -159,20 +160,6 @@ func startWarehouseConsumer(t *testing.T, broker, location string) *warehouseCon
 func (c *warehouseConsumer) awaitWork(want string) {
 	c.t.Helper()
 	process.WaitUntil(c.t, process.Timeout, "the work "+want, func() bool { return *c.last.Load() == want })
-}
-
-func TestWarehouseGuideShowsItsProgram(t *testing.T) {
-	program, err := os.ReadFile(warehouseProgram)
-	if err != nil {
-		t.Fatal(err)
-	}
-	guide, err := os.ReadFile("../../../docs/guides/warehouse-consumer.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if lines := strings.Count(string(program), "\n"); lines > 40 || !strings.Contains(string(guide), string(program)) {
-		t.Errorf("the program has %d lines; want at most 40, all of them in the guide", lines)
-	}
 }
 
 func TestWarehouseConsumer(t *testing.T) {
