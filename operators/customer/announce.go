@@ -63,9 +63,9 @@ func (an *announcer) assignMember(key, label string, a *Assignment) {
 	if !a.Founder && r.Following != nil && !planted.Is("segment: an alias stays in its segments") {
 		an.segments.endFollowing(&r.Member, event.SegmentMerged)
 	}
-	if !a.Founder {
+	if !a.Founder && r.Outputs != nil {
 		an.states.withdrawState(&r.Member)
-		r.RecipientsHash = 0
+		r.changeOutputs(func(o *Outputs) { o.RecipientsHash = 0 })
 	}
 	if a.HoldOuts != nil {
 		an.ledgers.recordChange(&r, a.HoldOuts, an.policies.holdOuts)

@@ -222,7 +222,7 @@ func (er *eraser) eraseMember(key string, at state.Time) {
 	er.states.withdrawState(&r.Member)
 	r.Erased, r.Customer, r.Stages = true, "", nil
 	r.TimelineRows, r.Consents, r.Whereabouts = 0, 0, Whereabouts{}
-	r.RecipientsHash = 0
+	r.Outputs = nil
 	er.roster.members.Set(er.c, key, r.Member)
 }
 

@@ -51,10 +51,35 @@ type Member struct {
 	// IsTierEarned says that Tier is above the lowest, and was valued at feature.EarnedValue; see legacy_tier.go.
 	IsTierEarned bool `v:"tier_earned" since:"feature.EarnedValue" rare:"true"`
 
+	Outputs *Outputs `v:"outputs" since:"feature.StateTopics" rare:"true"` // nil if all its fields are zero
+}
+
+// Outputs is what a member needs for the optional outputs. It is behind one pointer, because every event copies and
+// encodes members, also in a cluster without these outputs.
+type Outputs struct {
 	// StateHash stands for the state that was last sent for OwnID. It is 0 if the id is not on the topic; see state.go.
-	StateHash uint64 `v:"state_hash" since:"feature.StateTopics" rare:"true"`
+	StateHash uint64 `v:"state_hash"`
 	// RecipientsHash stands for the recipients that the action stage last got for OwnID; see recipient.go.
-	RecipientsHash uint64 `v:"recipients_hash" since:"feature.Recipients" rare:"true"`
+	RecipientsHash uint64 `v:"recipients_hash"`
+	// HasRecipient is set once the member's own encrypted value is stored.
+	HasRecipient bool `v:"has_recipient"`
+}
+
+func (m *Member) readOutputs() Outputs {
+	if m.Outputs == nil {
+		return Outputs{}
+	}
+	return *m.Outputs
+}
+
+// changeOutputs changes a copy, because the stored row shares the pointer.
+func (m *Member) changeOutputs(change func(*Outputs)) {
+	outputs := m.readOutputs()
+	change(&outputs)
+	m.Outputs = nil
+	if outputs != (Outputs{}) {
+		m.Outputs = &outputs
+	}
 }
 
 // MostBytes implements operators.Sized.
@@ -73,8 +98,8 @@ func (m *Member) MostBytes() int {
 	if m.UnlinkedAt != 0 {
 		n += 12
 	}
-	if m.StateHash != 0 || m.RecipientsHash != 0 {
-		n += 80 // with the rare fields before them
+	if m.Outputs != nil {
+		n += 80 // with the rare fields before it
 	}
 	if m.Retention != nil {
 		n += 48

@@ -103,6 +103,8 @@ func hashRecipients(list []event.Recipient) uint64 {
 func (pb *publisher) recordRecipient(key string, m *Member, sealed string) {
 	if stored := pb.recipients.findRecipient(key); stored == nil || stored.Sealed != sealed {
 		pb.recipients.storeRecipient(key, &event.Recipient{Type: identity.TypeOf(key), Sealed: sealed})
+		m.changeOutputs(func(o *Outputs) { o.HasRecipient = true })
+		pb.roster.members.Set(pb.c, key, *m)
 		id := pb.roster.customerID(m.Customer)
 		pb.refreshCustomer(id, pb.roster.relevantMembers(id))
 	}
@@ -111,19 +113,31 @@ func (pb *publisher) recordRecipient(key string, m *Member, sealed string) {
 // addRecipients completes a profile for the action stage, which keeps a copy for its reminders. The founder remembers
 // the recipients of that copy, so that a review can replace it.
 func (pb *publisher) addRecipients(p *event.CustomerProfile, list []resident) {
+	if pb.large == nil && !hasOutputs(list) { // saves most events a look at the table
+		return
+	}
 	i := founderIndex(list, p.Customer)
 	if i < 0 {
 		return
 	}
 	founder := &list[i]
 	p.Recipients = pb.recipients.listRecipients(founder.Customer)
-	if hash := hashRecipients(p.Recipients); hash != founder.RecipientsHash {
-		founder.RecipientsHash = hash
+	if hash := hashRecipients(p.Recipients); hash != founder.readOutputs().RecipientsHash {
+		founder.changeOutputs(func(o *Outputs) { o.RecipientsHash = hash })
 		pb.roster.members.Set(pb.c, founder.key, founder.Member)
 	}
 }
 
+func hasOutputs(list []resident) bool {
+	for i := range list { // by index, because a resident is too large to copy
+		if list[i].Outputs != nil {
+			return true
+		}
+	}
+	return false
+}
+
 // hasNewRecipients reports whether a customer's recipients differ from those that the action stage has.
 func (pb *publisher) hasNewRecipients(founder *Member) bool {
-	return hashRecipients(pb.recipients.listRecipients(founder.Customer)) != founder.RecipientsHash
+	return hashRecipients(pb.recipients.listRecipients(founder.Customer)) != founder.readOutputs().RecipientsHash
 }

@@ -38,7 +38,9 @@ func (pb *publisher) refreshCustomer(id string, list []resident) {
 }
 
 // needsReviews reports whether a founder has sent something that a review may have to correct.
-func (m *Member) needsReviews() bool { return m.Following != nil || m.RecipientsHash != 0 }
+func (m *Member) needsReviews() bool {
+	return m.Following != nil || m.readOutputs().RecipientsHash != 0
+}
 
 // reviewForWalk answers a [livesegment.Walker]. Without a consent nobody is followed, so a walk for segments has
 // nothing to do in most homes.

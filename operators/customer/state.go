@@ -136,7 +136,7 @@ func (sp *stateReporter) reportChange(id string, list []resident) {
 	if i < 0 { // the founder is still moving in
 		return
 	}
-	if s := sp.states.readState(&list[i], list); hashState(s) != list[i].StateHash {
+	if s := sp.states.readState(&list[i], list); hashState(s) != list[i].readOutputs().StateHash {
 		sp.sendState(&list[i], list, s)
 	}
 }
@@ -153,11 +153,11 @@ func (sp *stateReporter) repeatState(m *Member) {
 
 // sendState adds the value to a state, which may be nil, and sends it. It changes and stores the founder.
 func (sp *stateReporter) sendState(founder *resident, list []resident, s *event.CustomerState) {
-	if hash := hashState(s); hash != founder.StateHash {
+	if hash := hashState(s); hash != founder.readOutputs().StateHash {
 		if s != nil && !founder.Published { // only a published id is merged, erased and expired
 			sp.reporter.emitValue(founder, true, &event.CustomerValue{Customer: founder.OwnID})
 		}
-		founder.StateHash = hash
+		founder.changeOutputs(func(o *Outputs) { o.StateHash = hash })
 		sp.roster.members.Set(sp.c, founder.key, founder.Member)
 	}
 	if s == nil {
@@ -171,16 +171,16 @@ func (sp *stateReporter) sendState(founder *resident, list []resident, s *event.
 
 // withdrawState takes a member's own id off the topic. It changes m, but does not store it.
 func (sp *stateReporter) withdrawState(m *Member) {
-	if m.StateHash != 0 {
+	if m.readOutputs().StateHash != 0 {
 		sp.sendWithdrawal(m)
-		m.StateHash = 0
+		m.changeOutputs(func(o *Outputs) { o.StateHash = 0 })
 	}
 }
 
 // withdrawExpired precedes the expiry of a member's id. It also reports an id that is withdrawn already, because an
 // earlier home's messages may still be under way, and the directory must know that they are stale.
 func (sp *stateReporter) withdrawExpired(m *Member) {
-	if m.StateHash != 0 || sp.policies.publishesStates {
+	if m.readOutputs().StateHash != 0 || sp.policies.publishesStates {
 		sp.sendWithdrawal(m)
 	}
 }

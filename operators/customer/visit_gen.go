@@ -516,24 +516,21 @@ func (x *Member) Visit(v state.Visitor) {
 		e.End(e.Fields(16).String(x.OwnID).Int(int64(x.FirstSeen)).String(x.Customer).Bool(x.Published).String(x.AliasOf).Int(x.Version).String(x.Tier).String(x.Stage).
 			String(x.Strategy).Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).Bool(x.Identified).Int(x.TimelineRows).Int(x.Consents).
 			Struct(e, &x.Whereabouts).Int(x.Moves).Bool(x.Erased))
-		if e.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
+		if e.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Following != nil, x.Following))
 		}
-		if e.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
+		if e.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.Outputs != nil) {
 			e.End(e.Fields(7).Bool(x.IsFirstIndirect).Int(int64(x.FirstDirect)).Int(int64(x.ContestedSince)).Bool(x.LacksRetailerEvent).Bool(x.WasSplitOff).
 				Structs(e, len(x.Splits), func(i int) state.Visitable { return &x.Splits[i] }).Int(int64(x.UnlinkedAt)))
 		}
-		if e.Level() >= feature.Retention && (x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
+		if e.Level() >= feature.Retention && (x.Retention != nil || x.IsTierEarned || x.Outputs != nil) {
 			e.End(e.Fields(1).Optional(e, x.Retention != nil, x.Retention))
 		}
-		if e.Level() >= feature.EarnedValue && (x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
+		if e.Level() >= feature.EarnedValue && (x.IsTierEarned || x.Outputs != nil) {
 			e.End(e.Fields(1).Bool(x.IsTierEarned))
 		}
-		if e.Level() >= feature.StateTopics && (x.StateHash != 0 || x.RecipientsHash != 0) {
-			e.End(e.Fields(1).Uint(x.StateHash))
-		}
-		if e.Level() >= feature.Recipients && (x.RecipientsHash != 0) {
-			e.End(e.Fields(1).Uint(x.RecipientsHash))
+		if e.Level() >= feature.StateTopics && (x.Outputs != nil) {
+			e.End(e.Fields(1).Optional(e, x.Outputs != nil, x.Outputs))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).String(&x.OwnID).Int((*int64)(&x.FirstSeen)).String(&x.Customer).Bool(&x.Published).String(&x.AliasOf).Int(&x.Version).String(&x.Tier).
@@ -557,31 +554,25 @@ func (x *Member) Visit(v state.Visitor) {
 			d.Fields(1).Bool(&x.IsTierEarned)
 		}
 		if d.Level() >= feature.StateTopics && d.VisitsRare(false) {
-			d.Fields(1).Uint(&x.StateHash)
-		}
-		if d.Level() >= feature.Recipients && d.VisitsRare(false) {
-			d.Fields(1).Uint(&x.RecipientsHash)
+			state.VisitOptional(v, "outputs", &x.Outputs)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(88+len(x.OwnID)+len(x.Customer)+len(x.AliasOf)+len(x.Tier)+len(x.Stage)+len(x.Strategy)).
 			AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).AddStruct(true, &x.Whereabouts)
-		if b.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
+		if b.Level() >= feature.Segments && (x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Following != nil, x.Following)
 		}
-		if b.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
+		if b.Level() >= feature.Subjects && (x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.Outputs != nil) {
 			b.Add(35).AddStructs(len(x.Splits), func(i int) state.Visitable { return &x.Splits[i] })
 		}
-		if b.Level() >= feature.Retention && (x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
+		if b.Level() >= feature.Retention && (x.Retention != nil || x.IsTierEarned || x.Outputs != nil) {
 			b.Add(5).AddStruct(x.Retention != nil, x.Retention)
 		}
-		if b.Level() >= feature.EarnedValue && (x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
+		if b.Level() >= feature.EarnedValue && (x.IsTierEarned || x.Outputs != nil) {
 			b.Add(1)
 		}
-		if b.Level() >= feature.StateTopics && (x.StateHash != 0 || x.RecipientsHash != 0) {
-			b.Add(9)
-		}
-		if b.Level() >= feature.Recipients && (x.RecipientsHash != 0) {
-			b.Add(9)
+		if b.Level() >= feature.StateTopics && (x.Outputs != nil) {
+			b.Add(5).AddStruct(x.Outputs != nil, x.Outputs)
 		}
 	} else {
 		v.String("name", &x.OwnID)
@@ -600,10 +591,10 @@ func (x *Member) Visit(v state.Visitor) {
 		state.VisitStruct(v, "stay", &x.Whereabouts)
 		v.Int("moves", &x.Moves)
 		v.Bool("erased", &x.Erased)
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Following != nil || x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.Outputs != nil) {
 			state.VisitOptional(v, "following", &x.Following)
 		}
-		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.IsFirstIndirect || x.FirstDirect != 0 || x.ContestedSince != 0 || x.LacksRetailerEvent || x.WasSplitOff || len(x.Splits) > 0 || x.UnlinkedAt != 0 || x.Retention != nil || x.IsTierEarned || x.Outputs != nil) {
 			v.Bool("first_indirect", &x.IsFirstIndirect)
 			v.Time("first_direct", &x.FirstDirect)
 			v.Time("contested", &x.ContestedSince)
@@ -612,18 +603,29 @@ func (x *Member) Visit(v state.Visitor) {
 			state.VisitStructs(v, "splits", &x.Splits)
 			v.Time("unlinked_at", &x.UnlinkedAt)
 		}
-		if v.Level() >= feature.Retention && state.VisitsRare(v, x.Retention != nil || x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
+		if v.Level() >= feature.Retention && state.VisitsRare(v, x.Retention != nil || x.IsTierEarned || x.Outputs != nil) {
 			state.VisitOptional(v, "retention", &x.Retention)
 		}
-		if v.Level() >= feature.EarnedValue && state.VisitsRare(v, x.IsTierEarned || x.StateHash != 0 || x.RecipientsHash != 0) {
+		if v.Level() >= feature.EarnedValue && state.VisitsRare(v, x.IsTierEarned || x.Outputs != nil) {
 			v.Bool("tier_earned", &x.IsTierEarned)
 		}
-		if v.Level() >= feature.StateTopics && state.VisitsRare(v, x.StateHash != 0 || x.RecipientsHash != 0) {
-			v.Uint("state_hash", &x.StateHash)
+		if v.Level() >= feature.StateTopics && state.VisitsRare(v, x.Outputs != nil) {
+			state.VisitOptional(v, "outputs", &x.Outputs)
 		}
-		if v.Level() >= feature.Recipients && state.VisitsRare(v, x.RecipientsHash != 0) {
-			v.Uint("recipients_hash", &x.RecipientsHash)
-		}
+	}
+}
+
+func (x *Outputs) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.StateHash).Uint(x.RecipientsHash).Bool(x.HasRecipient))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.StateHash).Uint(&x.RecipientsHash).Bool(&x.HasRecipient)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19)
+	} else {
+		v.Uint("state_hash", &x.StateHash)
+		v.Uint("recipients_hash", &x.RecipientsHash)
+		v.Bool("has_recipient", &x.HasRecipient)
 	}
 }
 
