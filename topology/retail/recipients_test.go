@@ -72,7 +72,15 @@ func TestErasureLeavesNoRecipientAndNoState(t *testing.T) {
 
 func TestRecordsAboutACustomerNameRecipients(t *testing.T) {
 	s := newRecipientShop(t, 3)
-	s.sendRound(erasuretest.Before)
+	s.send(erasuretest.Before.Fill(erasuretest.Sale)...) // of the brand
+	s.send(erasuretest.Sample{Type: "beacon", Fields: `"beacon":"f7826da6-4fa2-4e98-8024-bc5b71e0893e/2/1","district":"D1"`},
+		erasuretest.Sample{Type: "campaign",
+			Fields: `"campaign":"mall","brands":["Halda"],"districts":["D1"],"budget":9,"coupons":true`})
+	for range 90 { // a stay in the district earns a coupon set
+		s.send(erasuretest.Sample{Type: "beacon.ping",
+			Fields: `"device":"gone","beacon":{"uuid":"f7826da6-4fa2-4e98-8024-bc5b71e0893e","major":2,"minor":1},"rssi_dbm":-50`})
+	}
+	s.sendRound(erasuretest.Cast{Round: "later", Customer: "loyalty:gone", Referrer: "loyalty:friend", Others: erasuretest.Gone})
 	s.wait(state.Day)
 	encoder, err := wire.NewEncoder(wire.EncoderConfig{Cluster: "test", Topics: retail.DefaultTopics(),
 		Privacy: s.pseudonyms, RecipientTypes: []string{"loyalty"}})
@@ -89,7 +97,7 @@ func TestRecordsAboutACustomerNameRecipients(t *testing.T) {
 			t.Errorf("an offer to the role %s names a recipient", offer.To.Role)
 		}
 	}
-	for _, typ := range []string{"coupon.granted", "customer.state", "segment.entered"} {
+	for _, typ := range []string{"coupon.bundled", "coupon.granted", "customer.state", "segment.entered"} {
 		if !slices.Contains(naming, typ) {
 			t.Errorf("no %s names the loyalty number; these do: %q", typ, naming)
 		}
