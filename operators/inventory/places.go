@@ -28,7 +28,7 @@ func (o *Operator) answerStock(r operators.Reader, q *StockQuestion) (*StockAnsw
 	tx, a := o.beginQuery(r), &StockAnswer{SKU: r.Key()}
 	if q.From == "" {
 		a.Inbound = tx.arrivals.listInbound(0)
-		a.Unmet, a.HasMoreUnmet = o.listUnmet(r)
+		a.Unmet, a.HasMoreUnmet = listUnmet(r, o.unmet)
 	}
 	if !o.shelves.HasRows(r) && len(a.Inbound)+len(a.Unmet) == 0 {
 		return nil, nil
@@ -131,17 +131,17 @@ const MaxUnmet = 100
 
 // listUnmet returns the latest days, each by location. A table can be read only forwards, and a chain may have a row for each
 // store and day. So it first finds the days, by one row of each.
-func (o *Operator) listUnmet(r operators.Reader) (list []Unmet, isCut bool) {
+func listUnmet(r operators.Reader, unmet operators.Table[Unmet]) (list []Unmet, isCut bool) {
 	var days []string
-	for from, hasMore := "", o.unmet.HasRows(r); hasMore; {
+	for from, hasMore := "", unmet.HasRows(r); hasMore; {
 		hasMore = false
-		o.unmet.ScanFrom(r, "", from, func(_ string, u *Unmet) bool {
+		unmet.ScanFrom(r, "", from, func(_ string, u *Unmet) bool {
 			days, from, hasMore = append(days, u.Day), u.Day+"\x01", true // which is after the keys of that day
 			return false
 		})
 	}
 	for i := len(days) - 1; i >= 0 && len(list) <= MaxUnmet; i-- {
-		o.unmet.Scan(r, operators.RowKey(days[i]), func(_ string, u *Unmet) bool {
+		unmet.Scan(r, operators.RowKey(days[i]), func(_ string, u *Unmet) bool {
 			list = append(list, *u)
 			return len(list) <= MaxUnmet
 		})

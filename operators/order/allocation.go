@@ -212,6 +212,7 @@ type Allocation struct {
 	returnList   returnList
 	lister       lister
 	reader       reader
+	fulfilmentTopic
 
 	Interceptor Interceptor // or nil; it must be set before the stage's first call
 }

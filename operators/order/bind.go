@@ -36,7 +36,7 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 	o.reader.shipmentList, o.reader.returnList = &o.shipmentList, &o.returnList
 	o.lister = lister{decisionLog: &o.decisionLog, inspector: inspector, tables: tables,
 		shippers: o.shippers, buyerKeys: o.buyerKeys, rejections: o.rejections}
-	o.bindFulfilmentOrders()
+	o.bindFulfilmentOrders(o)
 }
 
 // bindParts binds the parts of an empty order, once for all calls.

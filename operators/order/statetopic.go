@@ -9,31 +9,35 @@ import (
 	"anabranch.dev/state"
 )
 
-// This file connects package fulfilmentorder to the order's stage.
+// fulfilmentTopic connects package fulfilmentorder to the order's stage, which embeds it.
+type fulfilmentTopic struct{ stage *Allocation }
 
-func (o *Allocation) bindFulfilmentOrders() {
+func (t *fulfilmentTopic) bindFulfilmentOrders(o *Allocation) {
+	t.stage = o
 	o.FulfilmentOrders.ScheduleReview = func(c operators.Context, due state.Time) { o.fulfilmentTimer.Set(c, "", due) }
 	o.FulfilmentOrders.Source = fulfilmentorder.Source{ListShipments: o.shipmentList.listShipments,
-		ListDeadlines: o.listOrderDeadlines, FindDelivery: o.findDelivery}
+		ListDeadlines: t.listOrderDeadlines, FindDelivery: t.findDelivery}
 }
 
 // DescribeStateTopic implements [operators.StatePublisher].
-func (o *Allocation) DescribeStateTopic() operators.StateTopic {
+func (t *fulfilmentTopic) DescribeStateTopic() operators.StateTopic {
+	o := t.stage
 	return operators.StateTopic{
 		Deleted:   o.FulfilmentOrders.Deleted.OutPort,
-		Edition:   o.findFulfilmentEdition,
+		Edition:   t.findFulfilmentEdition,
 		FindOwner: func(recordKey string) string { return event.SplitRecordKey(recordKey)[0] },
 		HasRecord: o.FulfilmentOrders.HasRecord,
-		Republish: o.republishFulfilmentOrders,
+		Republish: t.republishFulfilmentOrders,
 	}
 }
 
 // republishFulfilmentOrders does all its work in the first call. For a large order it returns a cursor nevertheless,
 // because that ends the engine's step.
-func (o *Allocation) republishFulfilmentOrders(c operators.Context, from string, _ int) (next string) {
+func (t *fulfilmentTopic) republishFulfilmentOrders(c operators.Context, from string, _ int) (next string) {
 	if from != "" {
 		return ""
 	}
+	o := t.stage
 	order, _ := o.openOrder(c)
 	o.FulfilmentOrders.Republish(c, &order.rows, order.shared.load().fulfilmentOrders)
 	if order.rows.IsLarge && order.head.Reserved > 0 {
@@ -44,7 +48,8 @@ func (o *Allocation) republishFulfilmentOrders(c operators.Context, from string,
 
 // findFulfilmentEdition also follows the deadlines policy, because a new version changes the deadlines of open orders.
 // Versions only grow, and so does their sum.
-func (o *Allocation) findFulfilmentEdition(r operators.Reader) int64 {
+func (t *fulfilmentTopic) findFulfilmentEdition(r operators.Reader) int64 {
+	o := t.stage
 	outputs := policy.Outputs(r, o.Policies)
 	if !outputs.Outputs.FulfilmentOrders {
 		return 0
@@ -55,19 +60,20 @@ func (o *Allocation) findFulfilmentEdition(r operators.Reader) int64 {
 	return outputs.Version
 }
 
-func (o *Allocation) reviewFulfilmentOrders(c operators.Context, _ string) error {
+func (t *fulfilmentTopic) reviewFulfilmentOrders(c operators.Context, _ string) error {
+	o := t.stage
 	order, _ := o.openOrder(c)
 	o.FulfilmentOrders.Review(c, &order.rows, order.shared.load().fulfilmentOrders)
 	return nil
 }
 
 // listOrderDeadlines uses the planner of the call's open order, which remembers the locations' calendars.
-func (o *Allocation) listOrderDeadlines(c operators.Context, rows *orderrow.Rows) []orderrow.Deadline {
+func (t *fulfilmentTopic) listOrderDeadlines(c operators.Context, rows *orderrow.Rows) []orderrow.Deadline {
 	return operators.Scratch[Order](c).shared.load().deadlines.ListDeadlines(c, rows)
 }
 
-func (o *Allocation) findDelivery(r operators.Reader, attempt int64, location string) (found *event.Delivery) {
-	o.deliveries.Each(r, orderrow.AttemptRow(attempt), func(_ string, row *orderrow.Deliveries) {
+func (t *fulfilmentTopic) findDelivery(r operators.Reader, attempt int64, location string) (found *event.Delivery) {
+	t.stage.deliveries.Each(r, orderrow.AttemptRow(attempt), func(_ string, row *orderrow.Deliveries) {
 		for i := range row.List {
 			if d := &row.List[i]; d.Location == location && !d.Backordered {
 				found = d
