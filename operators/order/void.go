@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
@@ -220,15 +221,28 @@ func meansGoods(p *intake.Parked, lines []orderrow.Line, given []event.Line, goo
 // No limit: the shipments of an order with more attempts enter its history, where a void finds them.
 const maxInferredAttempts = 64
 
+// mayHaveOtherShipments reports whether the order's shipped units may include those of another shipment. Shipments
+// that wait behind the void are not booked yet, so they don't count.
+func (vd *voider) mayHaveOtherShipments(document string) bool {
+	var unbooked []string
+	if vd.level >= feature.Parcels {
+		unbooked = vd.documentLog.Parking.ListParkedShipments(vd.c)
+	}
+	at := vd.documentLog.LatestDocument(vd.c, intake.KindShipped, document)
+	own := intake.DocumentRow(intake.KindShipped, document)
+	others := vd.c.LogTime() > vd.head.Placed+intake.DocumentLifetime
+	vd.documents.Scan(vd.c, intake.DocumentRow(intake.KindShipped, ""), func(row string, d *intake.Document) bool {
+		isOther := d.Time != at || intake.TrimDocument(row) != own
+		others = others || isOther && !slices.Contains(unbooked, row)
+		return !others
+	})
+	return others
+}
+
 // inferShipment works out a shipment that followed the decisions. Unless the order's list of shipments has its goods,
 // they are the void's lines, or all that has shipped, at the places that the decisions name.
 func (vd *voider) inferShipment(p *intake.Parked) (shipped []event.ChangedLine, err error) {
-	at, others := vd.documentLog.LatestDocument(vd.c, intake.KindShipped, p.Document), vd.c.LogTime() > vd.head.Placed+intake.DocumentLifetime
-	vd.documents.Scan(vd.c, intake.DocumentRow(intake.KindShipped, ""), func(row string, d *intake.Document) bool {
-		others = others || d.Time != at || intake.TrimDocument(row) != intake.DocumentRow(intake.KindShipped, p.Document)
-		return !others
-	})
-	if len(p.Lines) == 0 && others {
+	if len(p.Lines) == 0 && vd.mayHaveOtherShipments(p.Document) {
 		return nil, operators.Rejectf(event.CodeMissing, "lines: the order may have had other shipments, so list what was in this one")
 	}
 	lines, given, err := vd.matcher.matchLines(p)
