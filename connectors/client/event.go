@@ -23,11 +23,14 @@ type Event struct {
 	// Time is when the event happened. The default of [Client.Send] is the time of the call.
 	Time time.Time
 	// Data points to a struct of package event, such as event.StockCounted, or to an input of your own topology.
+	//
+	// In an event.PolicyPublished, start from the section's defaults if it has any, such as
+	// event.DefaultDeadlinesPolicy(). A false or 0 in such a section is published as false or 0.
 	Data state.Visitable
 }
 
 // MarshalJSON returns the event in the format of the HTTP API and the input topics. An event for a topic needs Source
-// and Time. Optional fields that have their zero value are omitted.
+// and Time. Optional fields that have their zero value are omitted, except in a policy; see [Event.Data].
 func (e Event) MarshalJSON() ([]byte, error) {
 	if e.ID == "" {
 		return nil, errors.New("the event has no ID; set one that stays the same if you send the event again")

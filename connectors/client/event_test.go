@@ -14,6 +14,7 @@ func TestOnlyRequiredZerosAreWritten(t *testing.T) {
 		want string
 	}{
 		{&event.StockAsked{SKU: "a", Location: "b"}, `"stock.asked","sku":"a","location":"b"}`},
+		{&event.Reader{Reader: "r", Location: "b"}, `"reader":"r","antenna":0,"location":"b"}`},
 		{&event.ConsentChanged{Identifiers: []event.Identifier{{Type: "account", Value: "7"}}, Purpose: "marketing"},
 			`"identifiers":[{"type":"account","value":"7"}],"purpose":"marketing","granted":false}`},
 		{&event.OrderPlaced{Order: "W", Channel: "social", Currency: "EUR", Destination: new(event.Destination),

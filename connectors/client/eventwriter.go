@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"anabranch.dev/internal/lib/tagjson"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
@@ -21,7 +22,7 @@ import (
 //
 // Package wire's writer prints every field, but a node rejects some optional fields if they are 0, such as the quantity
 // of stock.asked. Other fields are required even if they are 0, such as the quantity of stock.counted. So this writer
-// omits a zero value unless the field's rules require it.
+// omits a zero value unless the field's rules require it, or a node would put a default in its place.
 type eventWriter struct {
 	text   []byte
 	scopes []scope // the open objects and lists, innermost last
@@ -35,12 +36,25 @@ type scope struct {
 	start  int          // the length of the text before the scope's name
 	values int          // the writer's values at the start
 	isKept bool         // even if all values in the scope are zero
+	// isPreset says that a node gives the scope's omitted fields their defaults, which need not be zero.
+	isPreset bool
 }
 
 var _ state.Visitor = (*eventWriter)(nil)
 
-func newEventWriter(event reflect.Type) *eventWriter {
-	return &eventWriter{text: []byte{'{'}, scopes: []scope{{fields: event}}}
+func newEventWriter(data reflect.Type) *eventWriter {
+	return &eventWriter{text: []byte{'{'}, scopes: []scope{{fields: data}}}
+}
+
+// isPresetSection reports whether a field of a struct is a policy section that a node fills with defaults.
+func isPresetSection(parent reflect.Type, name string) (isPreset bool) {
+	if parent == reflect.TypeFor[event.PolicyPublished]() {
+		new(event.PolicyPublished).PresetSections(func(section string) bool {
+			isPreset = isPreset || section == name
+			return false
+		})
+	}
+	return isPreset
 }
 
 func (w *eventWriter) finish() ([]byte, error) {
@@ -65,7 +79,9 @@ func (w *eventWriter) findField(name string) reflect.StructField {
 // keepsZero reports whether a zero value must be written. The items of a list have no name.
 func (w *eventWriter) keepsZero(name string) bool {
 	rules := strings.Fields(strings.ReplaceAll(w.findField(name).Tag.Get("rules"), ",", " "))
-	return name == "" || slices.Contains(rules, "required") || slices.Contains(rules, "unit_price")
+	return name == "" || slices.ContainsFunc(rules, func(r string) bool {
+		return r == "required" || r == "id" || r == "unit_price"
+	})
 }
 
 func (w *eventWriter) writeMember(name, value string) {
@@ -87,15 +103,22 @@ func (w *eventWriter) writeUnlessZero(name string, isZero bool, value string) {
 	}
 }
 
+// writeScalar writes a bool, a number or a duration. In a preset scope, even a zero counts as a value.
+func (w *eventWriter) writeScalar(name string, isZero bool, value string) {
+	w.writeUnlessZero(name, isZero && !w.scopes[len(w.scopes)-1].isPreset, value)
+}
+
 func (w *eventWriter) openScope(name, bracket string) {
-	fields := w.scopes[len(w.scopes)-1].fields
+	parent := w.scopes[len(w.scopes)-1]
+	fields := parent.fields
+	isPreset := bracket == "{" && (parent.isPreset || isPresetSection(fields, name)) // list items have no defaults
 	if name != "" {
 		fields = w.findField(name).Type
 	}
 	for fields != nil && (fields.Kind() == reflect.Pointer || fields.Kind() == reflect.Slice) {
 		fields = fields.Elem()
 	}
-	w.scopes = append(w.scopes, scope{fields, len(w.text), w.values, w.keepsZero(name)})
+	w.scopes = append(w.scopes, scope{fields, len(w.text), w.values, w.keepsZero(name), isPreset})
 	w.writeMember(name, bracket)
 }
 
@@ -110,19 +133,19 @@ func (w *eventWriter) closeScope(bracket byte) {
 func (w *eventWriter) Level() uint8 { return math.MaxUint8 }
 
 func (w *eventWriter) Int(name string, p *int64) {
-	w.writeUnlessZero(name, *p == 0, strconv.FormatInt(*p, 10))
+	w.writeScalar(name, *p == 0, strconv.FormatInt(*p, 10))
 }
 
 func (w *eventWriter) Uint(name string, p *uint64) {
-	w.writeUnlessZero(name, *p == 0, strconv.FormatUint(*p, 10))
+	w.writeScalar(name, *p == 0, strconv.FormatUint(*p, 10))
 }
 
 func (w *eventWriter) Bool(name string, p *bool) {
-	w.writeUnlessZero(name, !*p, strconv.FormatBool(*p))
+	w.writeScalar(name, !*p, strconv.FormatBool(*p))
 }
 
 func (w *eventWriter) Decimal(name string, p *state.Decimal) {
-	w.writeUnlessZero(name, *p == 0, `"`+p.String()+`"`)
+	w.writeScalar(name, *p == 0, `"`+p.String()+`"`)
 }
 
 func (w *eventWriter) String(name string, p *string) {

@@ -19,6 +19,10 @@ const (
 	DeadLettered = "dead_letter"
 )
 
+// chunkEvents is the usual number of events in a request. A node replicates them one by one, so a much larger request
+// might time out in every attempt.
+const chunkEvents = 100
+
 // Result is what the cluster did with an event.
 type Result struct {
 	Outcome    string `json:"outcome"`     // such as [Applied]
@@ -56,21 +60,26 @@ func (c *Client) Send(ctx context.Context, e Event) (Result, error) {
 	return results[0], err
 }
 
-// SendBatch sends up to 1,000 events in one request. The cluster applies them in order, and one that fails does not
-// stop the others. If the cluster has received all events, there is a result for each, and the error joins an
-// [*EventError] for each that was refused or dead-lettered. In a batch of two or more, an invalid event is dead-lettered.
+// SendBatch sends events in order, about 100 per request. One that fails does not stop the others. The error joins an
+// [*EventError] for each event that was refused or dead-lettered. In a batch of two or more, an invalid event is
+// dead-lettered.
+//
+// If a request fails, SendBatch stops, and returns the results of the earlier requests with the error. The events from
+// events[len(results)] on are then unconfirmed.
 func (c *Client) SendBatch(ctx context.Context, events []Event) ([]Result, error) {
-	if len(events) == 0 {
-		return nil, nil
-	}
-	results, err := c.postEvents(ctx, events)
-	if err != nil && len(events) == 1 {
-		return nil, fmt.Errorf("send event %q: %w", events[0].ID, err)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("send %d events: %w", len(events), err)
+	texts, err := encodeEvents(events, time.Now())
+	var results []Result
+	for err == nil && len(results) < len(texts) {
+		var confirmed []Result
+		confirmed, err = c.postEvents(ctx, cutChunk(texts[len(results):]))
+		results = append(results, confirmed...)
 	}
 	var errs []error
+	if err != nil && len(events) == 1 {
+		errs = append(errs, fmt.Errorf("send event %q: %w", events[0].ID, err))
+	} else if err != nil {
+		errs = append(errs, fmt.Errorf("send %d events (%d confirmed): %w", len(events), len(results), err))
+	}
 	for i, r := range results {
 		if r.Outcome == Refused || r.Outcome == DeadLettered {
 			errs = append(errs, &EventError{events[i].ID, r})
@@ -79,10 +88,19 @@ func (c *Client) SendBatch(ctx context.Context, events []Event) ([]Result, error
 	return results, errors.Join(errs...)
 }
 
-func (c *Client) postEvents(ctx context.Context, events []Event) ([]Result, error) {
-	body, err := encodeEvents(events, time.Now())
-	if err != nil {
-		return nil, err
+// cutChunk returns the events of the next request. It never leaves a single event over, because a node rejects a
+// single invalid event instead of dead-lettering it.
+func cutChunk(texts [][]byte) [][]byte {
+	if len(texts) <= chunkEvents+1 {
+		return texts
+	}
+	return texts[:chunkEvents]
+}
+
+func (c *Client) postEvents(ctx context.Context, events [][]byte) ([]Result, error) {
+	body := events[0]
+	if len(events) > 1 {
+		body = fmt.Appendf(nil, "[%s]", bytes.Join(events, []byte{','}))
 	}
 	var answer struct {
 		Result
@@ -102,7 +120,7 @@ func (c *Client) postEvents(ctx context.Context, events []Event) ([]Result, erro
 }
 
 // encodeEvents sets the default time itself, so that an event has the same time in every attempt.
-func encodeEvents(events []Event, now time.Time) ([]byte, error) {
+func encodeEvents(events []Event, now time.Time) ([][]byte, error) {
 	texts := make([][]byte, len(events))
 	for i, e := range events {
 		if e.Time.IsZero() {
@@ -113,8 +131,5 @@ func encodeEvents(events []Event, now time.Time) ([]byte, error) {
 			return nil, fmt.Errorf("events[%d]: %w", i, err)
 		}
 	}
-	if len(texts) == 1 {
-		return texts[0], nil
-	}
-	return fmt.Appendf(nil, "[%s]", bytes.Join(texts, []byte{','})), nil
+	return texts, nil
 }

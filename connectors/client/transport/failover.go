@@ -49,7 +49,7 @@ func (t *Transport) tryAddresses(ctx context.Context, r Request, send sendFunc) 
 	addrs := t.orderAddresses()
 	named := len(addrs)
 	for i := 0; i < len(addrs); i++ {
-		isLast := i == len(addrs)-1
+		isLast, hadTime := i == len(addrs)-1, ctx.Err() == nil
 		answer, isSent, err := t.tryAddress(ctx, addrs[i], mayRepeat, isLast, send)
 		failure, isUnanswered := errors.AsType[*transportError](err)
 		if !isUnanswered {
@@ -61,8 +61,15 @@ func (t *Transport) tryAddresses(ctx context.Context, r Request, send sendFunc) 
 			answer.Addr = addrs[i]
 			return answer, err
 		}
-		t.CloseIdleConnections() // this also ends the dialling that was given up
-		hangs := isHanging(err)
+		if !errors.Is(ctx.Err(), context.Canceled) { // that says nothing about the node, and others share the connections
+			t.CloseIdleConnections() // this also ends the dialling that was given up
+		}
+		hangs := isHanging(err) || errors.Is(ctx.Err(), context.DeadlineExceeded)
+		// The caller's deadline may be too short for a probe, so the next request must start elsewhere. Only the first
+		// node that hangs is avoided, because it has used up the time of those after it.
+		if hangs && hadTime && len(addrs) == named {
+			t.avoidAddress(addrs[i])
+		}
 		switch {
 		case isSent && !mayRepeat:
 			if hangs {

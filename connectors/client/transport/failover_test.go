@@ -93,3 +93,36 @@ func TestNodeThatStartsIsPassedBy(t *testing.T) {
 		}
 	}
 }
+
+func TestRequestAfterOneThatEndedEarly(t *testing.T) {
+	for _, tt := range []struct {
+		name                   string
+		request                Request
+		deadline, cancelsAfter time.Duration
+		next                   string
+	}{
+		{"a read's deadline", Get(nil, "x"), time.Second, time.Hour, "127.0.0.1:2"},
+		{"a write's deadline", Post(nil, "x"), time.Second, time.Hour, "127.0.0.1:2"},
+		{"a deadline that had passed", Get(nil, "x"), 0, time.Hour, "127.0.0.1:1"},
+		{"a cancellation", Get(nil, "x"), time.Hour, time.Second, "127.0.0.1:1"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			nodes := &pipeNodes{freezesAt: time.Now()}
+			dial := func(_ context.Context, _, address string) (net.Conn, error) {
+				ours, theirs := net.Pipe()
+				go nodes.serveConn(theirs, strings.TrimPrefix(address, "127.0.0.1:"))
+				return ours, nil
+			}
+			c := newWithDial(Config{Addresses: []string{"127.0.0.1:1", "127.0.0.1:2"}}, dial)
+			ctx, cancel := context.WithTimeout(t.Context(), tt.deadline)
+			defer cancel()
+			defer time.AfterFunc(tt.cancelsAfter, cancel).Stop()
+			_, err := c.Send(ctx, tt.request)
+			synctest.Wait()
+			c.CloseIdleConnections()
+			if next := c.orderAddresses()[0]; err == nil || !strings.HasSuffix(next, tt.next) {
+				t.Errorf("%s: Send() = %v, and the next request starts at %s; want an error and %s", tt.name, err, next, tt.next)
+			}
+		})
+	}
+}
