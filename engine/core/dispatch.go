@@ -3,6 +3,7 @@ package core
 import (
 	"errors"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -130,7 +131,20 @@ func (d *dispatcher) skipMessage(shard state.Shard, m *Message) {
 func (d *dispatcher) failUndelivered(shard state.Shard, m *Message, code string) {
 	l := newDeadLetter(m, "lane", code)
 	l.Port, l.Payload = m.Port, completePayload(m.Payload)
-	d.deadLetters.addLetter(shard, l, nil)
+	d.deadLetters.addLetter(shard, l, d.decodeUndelivered(m, l.Payload))
+}
+
+// decodeUndelivered returns the value that is searched for erased names, or nil. An erasure is not searched, because
+// only its redrive can finish it.
+func (d *dispatcher) decodeUndelivered(m *Message, payload state.Nested) state.Visitable {
+	in := d.cfg.Plan.In(uint32(m.Port))
+	if d.level < feature.DismissedLetters || in == nil || m.Kind != KindEvent && m.Kind != KindPrimary {
+		return nil
+	}
+	if value := d.decodePayload(&payload, in.New); !isErasure(value, m.Key) {
+		return value
+	}
+	return nil
 }
 
 // deliverTimer runs the timer with this id at the port and key of m.

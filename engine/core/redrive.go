@@ -89,7 +89,7 @@ func (r *redriver) retryMessage(shard state.Shard, m *Message, l *operators.Dead
 		}
 		m.Time = r.logTime
 		r.dispatcher.deliverTimer(shard, m, id)
-	case findInput(r.cfg.Plan, l.Port) != nil && !m.isFromTopic() && m.Cause.ID != "": // a command
+	case isCommandLetter(r.cfg.Plan, l):
 		m.Kind = KindPrimary
 		r.dispatcher.decodePrimary(m)
 		r.outcomes.uncountDeadLetter(m)

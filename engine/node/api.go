@@ -19,7 +19,6 @@ var (
 	_ connectors.ActivityReader = (*Node)(nil)
 	_ connectors.ResourceReader = (*Node)(nil)
 	_ connectors.LevelReader    = (*Node)(nil)
-	_ connectors.Dismisser      = (*Node)(nil)
 )
 
 // PeerAddr returns the address that the peer port listens on.
@@ -144,26 +143,6 @@ func (n *Node) ReadSnapshot(ctx context.Context, id string, group int, file stri
 // DropSnapshot implements [connectors.Snapshots].
 func (n *Node) DropSnapshot(ctx context.Context, id string) error {
 	return n.snapshots.DropSnapshot(ctx, id)
-}
-
-// DeadLetter implements [connectors.Cluster].
-func (n *Node) DeadLetter(ctx context.Context, id string) (operators.DeadLetter, error) {
-	return n.deadLetters.FindLetter(ctx, id)
-}
-
-// Redrive implements [connectors.Cluster].
-func (n *Node) Redrive(ctx context.Context, id string) (connectors.Reply, error) {
-	return n.deadLetters.RedriveLetter(ctx, id)
-}
-
-// DismissLetter implements [connectors.Dismisser].
-func (n *Node) DismissLetter(ctx context.Context, id string) (connectors.Reply, error) {
-	return n.deadLetters.DismissLetter(ctx, id)
-}
-
-// DeadLetters implements [connectors.Cluster].
-func (n *Node) DeadLetters(ctx context.Context, f connectors.DeadLetterFilter) ([]operators.DeadLetter, error) {
-	return n.deadLetters.ListLetters(ctx, f)
 }
 
 // Erasures implements [connectors.Cluster].

@@ -91,11 +91,11 @@ type Node struct {
 	digests    *supervision.DigestChecker
 
 	// Serving applications and administrators.
-	requests    *gateway.Requests
-	deadLetters *admin.DeadLetters
-	snapshots   *admin.Snapshots
-	repairer    *admin.Repairer
-	erasures    *admin.Erasures
+	requests  *gateway.Requests
+	snapshots *admin.Snapshots
+	repairer  *admin.Repairer
+	erasures  *admin.Erasures
+	deadLetterAPI
 	republishing
 
 	// Saying how the node is.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"anabranch.dev/engine/node/internal/roster"
+	"anabranch.dev/internal/lib/spans"
 	"anabranch.dev/internal/lib/wait"
 )
 
@@ -78,7 +79,7 @@ func (n *Node) Run(ctx context.Context) error {
 	})
 	readers.Go(func() { n.switcher.Run(inputCtx) })
 	stopArchiver := n.startArchiver(groupCtx, reportExit)
-	stopExporter := n.startExporter(ctx)
+	stopExporter := startExporter(ctx, n.cfg.Spans)
 	end := make(chan error, 1)
 	go func() {
 		select {
@@ -126,11 +127,11 @@ func (n *Node) startArchiver(ctx context.Context, reportExit func(error)) (stop 
 }
 
 // startExporter exports spans until stop is called, so that those of the groups' last deliveries are included.
-func (n *Node) startExporter(ctx context.Context) (stop func()) {
+func startExporter(ctx context.Context, exporter *spans.Exporter) (stop func()) {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	var running sync.WaitGroup
-	if n.cfg.Spans != nil {
-		running.Go(func() { n.cfg.Spans.Run(ctx) })
+	if exporter != nil {
+		running.Go(func() { exporter.Run(ctx) })
 	}
 	return func() {
 		cancel()

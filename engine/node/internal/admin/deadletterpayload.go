@@ -8,7 +8,12 @@ import (
 // decodePayload sets the value of a dead letter's stored message. The value stays nil if the message has an unknown
 // type or can't be decoded. That is no error, because it may be the reason for the dead letter.
 // A skipped Kafka record has a stored message too, but it is left out, since a redrive reads the record instead.
+// So is any other skipped message: below feature.DismissedLetters, it was stored even if it named an erased person.
 func (dl *DeadLetters) decodePayload(d *operators.DeadLetter) {
+	if d.Stage == "lane" {
+		d.Payload.Value = nil // it is set if this node has made the letter
+		return
+	}
 	in := findFailedPort(dl.cfg.Plan, d)
 	if in == nil || d.External || d.Payload.Value != nil || len(d.Payload.Raw) == 0 {
 		return
