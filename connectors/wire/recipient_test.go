@@ -147,3 +147,26 @@ func TestValuesThatAreNotSealed(t *testing.T) {
 		}
 	}
 }
+
+func TestVariantsHaveNoSealedValue(t *testing.T) {
+	_, rotated := newCouponKeys(t)
+	for _, fields := range []string{
+		`"type":"consent.changed","purpose":"marketing","granted":false`,
+		`"type":"traits.changed","traits":[{"trait":"size","withdrawn":true}]`,
+	} {
+		text := fmt.Sprintf(`{"id":"1","source":"s","time":%q,%s,"identifiers":[%s]}`, afterCutover, fields, annsAddress)
+		var events []operators.Event
+		newSealingDecoder(rotated, true).Decode("", &connectors.RawRecord{Value: []byte(text)},
+			func(e operators.Event) { events = append(events, e) })
+		if len(events) < 2 {
+			t.Fatalf("Decode(%s) = %+v; want an event for each version of the key", text, events)
+		}
+		for i, e := range events {
+			for _, id := range findCustomerIdentifiers(e.Payload.Value) {
+				if got, want := id.Sealed != "", i == 0; got != want {
+					t.Errorf("%s: event %d has a sealed value = %t; want %t", fields, i, got, want)
+				}
+			}
+		}
+	}
+}

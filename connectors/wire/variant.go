@@ -240,7 +240,8 @@ func (tx *txn) readTyped(i int, typ string) string {
 	return tx.in.prefixAccount(typ, strings.TrimSpace(string(tx.doc.ValueText(&tx.doc.Nodes[at]))))
 }
 
-// listVariants returns the variants of the identifiers just read, newer versions first.
+// listVariants returns the variants of the identifiers just read, newer versions first. A variant has no
+// encrypted value: it may be another person's pseudonym, and the value would join two versions of the key.
 func (tx *txn) listVariants(ids []event.Identifier, wanted reach) (found []event.Identifier) {
 	seen := map[string]bool{}
 	for _, id := range ids {
@@ -253,7 +254,7 @@ func (tx *txn) listVariants(ids []event.Identifier, wanted reach) (found []event
 			for _, pseudonym := range tx.in.listPseudonyms(typ, typed, wanted) {
 				if !seen[pseudonym] {
 					seen[pseudonym] = true
-					id.Type, id.Value = typ, pseudonym
+					id.Type, id.Value, id.Sealed = typ, pseudonym, ""
 					found = append(found, id)
 				}
 			}
