@@ -2,6 +2,7 @@ package archivecmd
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -138,7 +139,10 @@ func (w *toldWriter) addRecord(partition connectors.PartitionID, r *connectors.R
 		}
 		return nil
 	}
-	line := toldRecord{Topic: partition.Topic, Partition: partition.Partition, Offset: r.Offset, Record: r.Value}
+	line := toldRecord{Topic: partition.Topic, Partition: partition.Partition, Offset: r.Offset}
+	if line.Record, w.writeErr = dropRecipients(r.Value); w.writeErr != nil {
+		return w.writeErr
+	}
 	if r.Value == nil {
 		line.Deleted = string(r.Key)
 	}
@@ -153,6 +157,19 @@ func (w *toldWriter) addRecord(partition connectors.PartitionID, r *connectors.R
 	w.report.Told.Topics[partition.Topic]++
 	w.writeErr = w.lines.Encode(line)
 	return w.writeErr
+}
+
+// dropRecipients returns an output record without its recipients. They are in plain text, and no erasure reaches a file.
+func dropRecipients(value []byte) ([]byte, error) {
+	if !bytes.Contains(value, []byte(`"recipients"`)) {
+		return value, nil
+	}
+	var fields map[string]json.RawMessage
+	if err := json.Unmarshal(value, &fields); err != nil {
+		return nil, err
+	}
+	delete(fields, "recipients")
+	return json.Marshal(fields)
 }
 
 // isCausedByKafka reports whether an output record names a topic as its cause.
