@@ -68,7 +68,7 @@ func (o *Operator) offerAction(c operators.Context, tx *txn, x *candidate, proba
 	e := &event.ActionOffered{Customer: c.Key(), Action: x.rule.Action, To: x.to, Trigger: tx.trigger.Kind,
 		Message: tx.composeMessage(x, &facts), Facts: facts, Score: x.score, Rule: x.rule.Rule, Policy: tx.policyRef(),
 		Valid: tx.triggerTime() + x.rule.Valid, Causes: tx.causes, Probability: probability}
-	id := o.Offered.Emit(c, c.Key(), tx.addRecipients(e))
+	id := o.Offered.Emit(c, c.Key(), addRecipients(e, tx.profile))
 	o.RegisterAlert.Emit(c, id, &event.AlertRegistered{Alert: id, Customer: c.Key(), First: id})
 	tx.recordContact(id, x.rule)
 	if x.rule.Purpose == event.PurposeMarketing {
@@ -91,12 +91,12 @@ func (o *Operator) offerAction(c operators.Context, tx *txn, x *candidate, proba
 
 // addRecipients returns an offer as it is published. The stored offer has no recipients, and neither has one to an
 // employee.
-func (tx *txn) addRecipients(e *event.ActionOffered) *event.ActionOffered {
-	if len(tx.profile.Recipients) == 0 || e.To.Role != "" || !isProfileOf(tx.profile, e.Customer) {
+func addRecipients(e *event.ActionOffered, p *event.CustomerProfile) *event.ActionOffered {
+	if len(p.Recipients) == 0 || e.To.Role != "" || !isProfileOf(p, e.Customer) {
 		return e
 	}
 	addressed := *e
-	addressed.Recipients = tx.profile.Recipients
+	addressed.Recipients = p.Recipients
 	return &addressed
 }
 

@@ -43,6 +43,29 @@ func TestContactsFollowThePerson(t *testing.T) {
 	}
 }
 
+// A split can take away the latest activity, so the newer profile looks like the older one.
+func TestWaitingTriggerLosesTheRecipientsOfASplit(t *testing.T) {
+	n := &crowd{Network: operatortest.NewNetwork(plan(t), 1), t: t}
+	n.succeed("a", "b", false) // triggers wait for the handover
+	kept, lost := event.Recipient{Type: "account", Sealed: "kept"}, event.Recipient{Type: "email", Sealed: "lost"}
+	p := event.CustomerProfile{Customer: "a", Media: []string{"push"}, Last: n.Now, Recipients: []event.Recipient{kept, lost},
+		Consents: []event.Consent{{Purpose: "marketing", Granted: true, Time: 1}}}
+	n.Tell("action.asked", &event.ActionTriggered{Portrait: p,
+		Trigger: event.Fact{Kind: "visit.ended", Source: "s", ID: "1", Time: n.Now - state.Minute, Until: n.Now}})
+	p.Last, p.Recipients = n.Now-state.Hour, []event.Recipient{kept}
+	n.Tell("action.asked", &event.ActionTriggered{Portrait: p, Trigger: event.Fact{Kind: "customer.regrouped", Time: n.Now}})
+	n.settle()
+	var got []event.Recipient
+	for _, r := range n.Records {
+		if e, ok := r.Payload.Value.(*event.ActionOffered); ok {
+			got = append(got, e.Recipients...)
+		}
+	}
+	if !slices.Equal(got, p.Recipients) {
+		t.Errorf("the offers name %v; want %v", got, p.Recipients)
+	}
+}
+
 // crowd is some customers.
 type crowd struct {
 	*operatortest.Network

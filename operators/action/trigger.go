@@ -169,13 +169,20 @@ func (o *Operator) reportSale(c operators.Context, f *event.FactItem) {
 	}
 }
 
-// refreshWaiting gives waiting triggers the newer profile, in which consent may be withdrawn.
+// refreshWaiting gives waiting triggers the newer profile, in which consent may be withdrawn. All of them get the
+// recipients, because a split can take away an identifier together with the customer's latest activity.
 func (o *Operator) refreshWaiting(c operators.Context, e *event.ActionTriggered) {
 	for _, row := range o.waiting.KeysWhere(c, func(w *Waiting) bool { return w.Request.Portrait.Last <= e.Portrait.Last }) {
 		w, _ := o.waiting.Get(c, row)
 		e.CompletePortrait(&operators.Scratch[txn](c).ranking)
 		w.Request.Portrait = e.Portrait
 		fitIntoRow(c, &w.Request.Portrait, w.Request.Trigger.Items) // even one that stays too long has the newer consents
+		o.waiting.Put(c, row, &w)
+	}
+	isOutdated := func(w *Waiting) bool { return !slices.Equal(w.Request.Portrait.Recipients, e.Portrait.Recipients) }
+	for _, row := range o.waiting.KeysWhere(c, isOutdated) {
+		w, _ := o.waiting.Get(c, row)
+		w.Request.Portrait.Recipients = e.Portrait.Recipients
 		o.waiting.Put(c, row, &w)
 	}
 }

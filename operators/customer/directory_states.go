@@ -85,6 +85,8 @@ func (t *StateTopic) writeRecord(c operators.Context, s *event.CustomerState) {
 	}
 }
 
+// deleteRecord writes nothing while the topic is off, even for an erasure. The Write ACL may have been revoked, and one
+// refused record would stop the group's delivery.
 func (t *StateTopic) deleteRecord(c operators.Context, entry *DirectoryEntry) {
 	if entry.IsListed && t.readEdition(c) != 0 {
 		t.Deleted.Emit(c, c.Key(), &operators.Tombstone{})

@@ -32,6 +32,8 @@ type publisher struct {
 // changes to the directory and the counts, and the profile to the action stage if the trigger
 // or the new value may call for an action.
 func (pb *publisher) publishCustomer(id string, membersChanged bool, trigger *event.Fact, causes ...string) *profile.Inactivity {
+	pb.recipients.holdList()
+	defer pb.recipients.releaseList()
 	list := pb.roster.relevantMembers(id)
 	now, legacy := pb.valuer.valueCustomer(id, list, pb.profiles.foldCustomer(id, list))
 	newest := now.NewestFact()

@@ -1,13 +1,15 @@
 package customer
 
 import (
+	"slices"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
 )
 
-// maxRecipients is the size of a small home, so it concerns only large ones.
+// maxRecipients applies to each customer. It is the size of a small home, so it concerns only large ones.
 //
 // Limit (customers): Connected identifiers with an encrypted value that are considered as a customer's recipients.
 // Beyond (forgets recipients): The others are not named.
@@ -19,6 +21,21 @@ type recipientStore struct {
 	*call
 
 	recipients operators.Table[event.Recipient]
+
+	holds     int // see holdList
+	heldLabel string
+	heldList  []event.Recipient
+}
+
+// holdList makes listRecipients reuse its result until releaseList, because several records need it, and the usage of
+// an identifier is costly. No link, label or value may change meanwhile.
+func (rs *recipientStore) holdList() { rs.holds++ }
+
+func (rs *recipientStore) releaseList() {
+	rs.holds--
+	if rs.holds == 0 {
+		rs.heldLabel, rs.heldList = "", nil
+	}
 }
 
 func (rs *recipientStore) hasRecipients() bool { return rs.recipients.Count(rs.r) > 0 }
@@ -50,18 +67,33 @@ func (rs *recipientStore) takeRecipient(key string) *event.Recipient {
 }
 
 // listRecipients returns the values of the customer with a label, without those that somebody else may receive.
-func (rs *recipientStore) listRecipients(label string) (list []event.Recipient) {
-	count := rs.recipients.Count(rs.r)
-	if count == 0 {
+// The caller must not change the list.
+func (rs *recipientStore) listRecipients(label string) []event.Recipient {
+	if rs.holds == 0 {
+		return rs.readRecipients(label)
+	}
+	if rs.heldLabel != label {
+		rs.heldLabel, rs.heldList = label, rs.readRecipients(label)
+	}
+	return rs.heldList
+}
+
+func (rs *recipientStore) readRecipients(label string) (list []event.Recipient) {
+	if !rs.hasRecipients() {
 		return nil
 	}
-	operators.CountForgotten(rs.r, "recipients", count-maxRecipients)
-	isAlone := rs.isOnlyCustomer(label)
-	for _, key := range rs.recipients.FirstKeys(rs.r, "", maxRecipients) {
+	keys := slices.DeleteFunc(rs.recipients.Keys(rs.r, ""), func(key string) bool {
 		m := rs.roster.members.Stored(rs.r, key)
-		if m.Customer == label && m.ContestedSince == 0 && (isAlone || !rs.hasOtherUser(key)) {
-			list = append(list, *rs.recipients.Stored(rs.r, key))
-		}
+		return m.Customer != label || m.ContestedSince != 0
+	})
+	operators.CountForgotten(rs.r, "recipients", len(keys)-maxRecipients)
+	keys = keys[:min(len(keys), maxRecipients)]
+	if len(keys) > 0 && !rs.isOnlyCustomer(label) {
+		guards := identity.NewGuards(policy.Identity(rs.r, rs.policies.table).Identity)
+		keys = slices.DeleteFunc(keys, func(key string) bool { return rs.hasOtherUser(guards, key) })
+	}
+	for _, key := range keys {
+		list = append(list, *rs.recipients.Stored(rs.r, key))
 	}
 	return list
 }
@@ -78,8 +110,7 @@ func (rs *recipientStore) isOnlyCustomer(label string) bool {
 }
 
 // hasOtherUser reports whether a member is contested, or has other users and no owner; see standing.go.
-func (rs *recipientStore) hasOtherUser(key string) bool {
-	guards := identity.NewGuards(policy.Identity(rs.r, rs.policies.table).Identity)
+func (rs *recipientStore) hasOtherUser(guards *identity.Guards, key string) bool {
 	if guards.ClassOf(key) == identity.ClassAccount {
 		return false
 	}

@@ -76,6 +76,44 @@ func TestNobodyIsReachedByAnIdentifierThatOthersUse(t *testing.T) {
 	})
 }
 
+func TestSharedAnchorLeavesNoValueOnUnlinkedIdentifiers(t *testing.T) {
+	inBothHomes(t, func(t *testing.T, s *stateConsumer) {
+		s.switchTopic(true)
+		s.limitRetention()
+		for _, account := range []string{"account:1", "account:2", "account:3"} {
+			s.buy(1, s.Now(), account, "phone:store")
+			s.settle()
+		}
+		s.seals = true
+		s.consent(true, "phone:store", "wechat:ann", "wechat:other")
+		s.consent(true, "phone:store", "email:bob", "wechat:bob")
+		s.logIn("phone:store", "email:eve")
+		s.settle()
+		s.seals = false // these put the unlinked identifiers on the topic, with any value that they have
+		s.consent(true, "wechat:other")
+		s.consent(true, "email:eve")
+		s.expectRecipients("at the end", "", "", "", "", "", "email:bob wechat:bob", "wechat:ann")
+	})
+}
+
+func TestRecipientsAreLimitedPerCustomer(t *testing.T) {
+	s := newStateConsumer(t, true, 1, 1)
+	s.seals = true
+	s.switchTopic(true)
+	var want []string
+	for i := range 20 { // a chain of family phones keeps them all in one home
+		account, email := fmt.Sprintf("account:%02d", i), fmt.Sprintf("email:%02d", i)
+		s.consent(true, account, email)
+		s.settle()
+		s.seals = false
+		s.buy(1, s.Now(), account, fmt.Sprint("phone:", i), fmt.Sprint("phone:", i+1))
+		s.settle()
+		s.seals = true
+		want = append(want, account+" "+email)
+	}
+	s.expectRecipients("with 40 values in the home", want...)
+}
+
 // publishOfferRule has every consent answered by an offer to the customer, after a delay.
 func (s *stateConsumer) publishOfferRule(after state.Time) {
 	offers := policy.Default(policy.NameActions).Actions

@@ -22,6 +22,8 @@ func (o *Operator) reviewCustomer(c operators.Context, id string) error {
 }
 
 func (pb *publisher) reviewCustomer(id string) {
+	pb.recipients.holdList()
+	defer pb.recipients.releaseList()
 	list := pb.roster.relevantMembers(id)
 	pb.segments.reviewSegments(id, list)
 	pb.refreshCustomer(id, list)
@@ -29,6 +31,8 @@ func (pb *publisher) reviewCustomer(id string) {
 
 // refreshCustomer brings a customer's state, and the recipients of their reminders, up to date.
 func (pb *publisher) refreshCustomer(id string, list []resident) {
+	pb.recipients.holdList()
+	defer pb.recipients.releaseList()
 	// The action stage keeps nothing under an id that is not published.
 	if i := founderIndex(list, id); i >= 0 && list[i].Published && pb.hasNewRecipients(&list[i].Member) {
 		pb.publishCustomer(id, false, &event.Fact{Kind: kindRegrouped, Time: pb.c.EventTime()})

@@ -1,6 +1,10 @@
 package customer
 
 import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )
@@ -48,11 +52,9 @@ func (sr *stateReader) readState(founder *resident, list []resident) *event.Cust
 	// An expired customer keeps their withdrawals, which alone don't bring them back.
 	hasExpired := founder.Retention != nil && founder.Retention.Expired != 0
 	isListed := s.Tier != ""
-	if len(consents) > 0 {
-		for _, x := range event.ConsentsAt(operators.LevelOf(sr.r), consents).AlignSpellings() {
-			s.Consents = append(s.Consents, newConsentChoice(&x))
-			isListed = isListed || x.Granted || !hasExpired
-		}
+	s.Consents = listConsentChoices(consents)
+	for _, x := range s.Consents {
+		isListed = isListed || x.Granted || !hasExpired
 	}
 	if !isListed {
 		return nil
@@ -64,15 +66,47 @@ func (sr *stateReader) readState(founder *resident, list []resident) *event.Cust
 	return s
 }
 
-// newConsentChoice spells a withdrawal's wildcards as empty fields, so that consumers need only one rule.
-func newConsentChoice(x *event.Consent) event.ConsentChoice {
-	choice := event.ConsentChoice{Purpose: x.Purpose, Medium: x.Medium, Brand: x.Brand, Granted: x.Granted, Time: x.Time}
-	for _, field := range [...]*string{&choice.Purpose, &choice.Medium, &choice.Brand} {
-		if !x.Granted && *field != "" && event.IsWildcard(*field) {
-			*field = ""
+// listConsentChoices returns the latest choice for each purpose, medium and brand. Each word has one spelling, so that
+// a consumer's exact comparison gives the same answer as [event.Consents].
+func listConsentChoices(consents []event.Consent) (choices []event.ConsentChoice) {
+	if len(consents) == 0 {
+		return nil
+	}
+	list := slices.Clone(consents)
+	unifySpellings(list, event.ConsentPurposes, func(x *event.Consent) *string { return &x.Purpose })
+	unifySpellings(list, event.ContactMedia, func(x *event.Consent) *string { return &x.Medium })
+	unifySpellings(list, nil, func(x *event.Consent) *string { return &x.Brand })
+	positions := map[[3]string]int{}
+	for _, x := range list {
+		scope := [3]string{x.Purpose, x.Medium, x.Brand}
+		choice := event.ConsentChoice{Purpose: x.Purpose, Medium: x.Medium, Brand: x.Brand, Granted: x.Granted, Time: x.Time}
+		if at, isKnown := positions[scope]; !isKnown {
+			positions[scope], choices = len(choices), append(choices, choice)
+		} else if x.Overrides(&event.Consent{Time: choices[at].Time}) {
+			choices[at] = choice
 		}
 	}
-	return choice
+	return choices
+}
+
+// unifySpellings rewrites one field of all consents. A withdrawal's wildcard becomes empty, a known word gets its usual
+// spelling, and any other word gets the first of its spellings in byte order.
+func unifySpellings(list []event.Consent, known []string, fieldOf func(*event.Consent) *string) {
+	spellings := map[string]string{} // by folded word
+	for i := range list {
+		field := fieldOf(&list[i])
+		if !list[i].Granted && event.IsWildcard(*field) {
+			*field = ""
+		}
+		*field, _ = vocabulary.Find(known, *field)
+		if word := vocabulary.Fold(*field); word != "" { // a grant for a mere dash is not a grant for all
+			spellings[word] = min(cmp.Or(spellings[word], *field), *field)
+		}
+	}
+	for i := range list {
+		field := fieldOf(&list[i])
+		*field = cmp.Or(spellings[vocabulary.Fold(*field)], *field)
+	}
 }
 
 func (sr *stateReader) hasFacts(label string, list []resident) bool {

@@ -147,6 +147,38 @@ func TestWildcardWithdrawalIsPublishedAsEmpty(t *testing.T) {
 	}
 }
 
+func TestConsentsArePublishedInOneSpelling(t *testing.T) {
+	inBothHomes(t, func(t *testing.T, s *stateConsumer) {
+		s.switchTopic(true)
+		s.logIn("email:ann", "cookie:a", "device:a")
+		for _, e := range []event.ConsentChanged{
+			{Purpose: "marketing", Medium: "E-Mail", Granted: true},
+			{Purpose: "Marketing"},
+			{Purpose: "news_letter", Brand: "halda", Granted: true},
+			{Purpose: "Newsletter", Brand: "Halda"},
+			{Purpose: "profiling", Medium: "ALL"},
+			{Purpose: "profiling", Medium: "all", Granted: true}, // too vague to replace the withdrawal
+		} {
+			s.settle()
+			e.Identifiers = parseKeys("", "email:ann")
+			s.send("consent.changed", &e)
+		}
+		s.requireEqual("after the choices")
+		var got []string
+		for _, x := range s.latest {
+			for _, c := range x.Consents {
+				got = append(got, fmt.Sprintf("%s/%s/%s=%t", c.Purpose, c.Medium, c.Brand, c.Granted))
+			}
+		}
+		slices.Sort(got)
+		want := []string{"Newsletter//Halda=false", "marketing//=false", "marketing/email/=true", "profiling//=false",
+			"profiling/all/=true"}
+		if !slices.Equal(got, want) {
+			t.Errorf("consents = %q; want %q", got, want)
+		}
+	})
+}
+
 func (s *stateConsumer) limitRetention() {
 	p := policy.Default(policy.NameIdentity).Identity
 	p.SharedAbove, p.AnonymousRetention, p.KnownRetention = 2, 2*state.Day, 2*state.Day

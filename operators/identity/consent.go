@@ -26,6 +26,7 @@ func (o *Operator) recordConsent(c operators.Context, e *event.ConsentChanged) e
 	if s := &tx.status; e.Granted && (s.Excluded == Erased && consent.Time > s.Erased || *s == Status{}) {
 		tx.sendToEach(candidates, event.RouteReturn, m) // first, so that the event's links count
 	}
+	sendSubjectRecipient(tx, e.Identifiers, consent.Time)
 	tx.linkCooccurring(e.Identifiers, consent.Time, c.Cause().Source, c.Cause().ID)
 	if !e.Granted || planted.Is("identity: a grant reaches all that it names") {
 		tx.sendToEach(candidates[1:], event.RouteCopy, m)

@@ -252,6 +252,7 @@ func (o *Operator) recordActivity(c operators.Context, e *event.ActivityRecorded
 		visitorFinder{tx}.offerEvidence(e)
 		return tx.finishCall()
 	}
+	sendSubjectRecipient(tx, e.Identifiers, e.Fact.Time)
 	tx.linkCooccurring(e.Identifiers, e.Fact.Time, e.Fact.Source, e.Fact.ID)
 	if e.KeptByOrder { // this call must not fail, or no erasure would reach the order
 		tx.err = nil // a pair with too many rules is linked by those

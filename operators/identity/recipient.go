@@ -1,6 +1,8 @@
 package identity
 
 import (
+	"slices"
+
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -9,19 +11,51 @@ import (
 // keeps. The value is sent before the event's links and facts, so that an offer that they trigger can name it.
 
 // sendRecipients precedes an event's links. It sends nothing while the anchor ignores the event, because the other
-// identifiers may be those of the same erased person or employee. A shared anchor says nothing about the others.
+// identifiers may be those of the same erased person or employee. With a shared anchor, it sends only the values of
+// identifiers that are linked with each other, because an erasure follows links.
 func (tx *txn) sendRecipients(ids []event.Identifier, at state.Time) {
 	for i := range ids {
-		if ids[i].Sealed == "" || tx.status.Excluded != Shared && !tx.status.admitsRecipient(at) {
+		if ids[i].Sealed == "" {
 			continue
 		}
-		key := event.IdentifierKey(ids[i])
-		m := &event.MemberUpdated{Identifier: key, Recipient: &event.RecipientSeen{Sealed: ids[i].Sealed, Time: at}}
-		if key != tx.c.Key() {
-			tx.o.Seek.Emit(tx.c, key, m)
-		} else if tx.status.Excluded == "" {
-			tx.sendToHome(m)
+		if tx.status.admitsRecipient(at) || tx.status.Excluded == Shared && isLinkedWithoutAnchor(ids, &ids[i]) {
+			sendRecipient(tx, &ids[i], at)
 		}
+	}
+}
+
+// isLinkedWithoutAnchor reports whether an event whose anchor is shared links an identifier; see [txn.linkToAnchor].
+func isLinkedWithoutAnchor(ids []event.Identifier, id *event.Identifier) bool {
+	if len(ids) < 3 {
+		return false
+	}
+	sorted := StrongestFirst(ids)
+	return sorted[0].Type == typePhone && sorted[1].Type == typeEmail && Compare(&sorted[1], id) <= 0
+}
+
+// sendSubjectRecipient precedes a fact, a consent or traits. If their anchor is shared, it sends the value of the
+// identifier that they are offered to instead.
+func sendSubjectRecipient(tx *txn, ids []event.Identifier, at state.Time) {
+	if tx.status.Excluded != Shared || !slices.ContainsFunc(ids, func(id event.Identifier) bool { return id.Sealed != "" }) {
+		return
+	}
+	subjects := slices.DeleteFunc(tx.guards.ListSubjects(ids), func(key string) bool { return key == tx.c.Key() })
+	if len(subjects) == 0 {
+		return
+	}
+	id := &ids[slices.IndexFunc(ids, func(id event.Identifier) bool { return event.IdentifierKey(id) == subjects[0] })]
+	if id.Sealed != "" && !isLinkedWithoutAnchor(ids, id) {
+		sendRecipient(tx, id, at)
+	}
+}
+
+func sendRecipient(tx *txn, id *event.Identifier, at state.Time) {
+	key := event.IdentifierKey(*id)
+	m := &event.MemberUpdated{Identifier: key, Recipient: &event.RecipientSeen{Sealed: id.Sealed, Time: at}}
+	if key != tx.c.Key() {
+		tx.o.Seek.Emit(tx.c, key, m)
+	} else if tx.status.Excluded == "" {
+		tx.sendToHome(m)
 	}
 }
 

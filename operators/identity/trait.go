@@ -39,6 +39,7 @@ func (o *Operator) recordTraits(c operators.Context, e *event.TraitsChanged) err
 		traits[i] = event.Trait{Trait: t.Trait, Value: t.Value, Time: c.EventTime()}
 	}
 	tx, cause := o.beginTxn(c), c.Cause()
+	sendSubjectRecipient(tx, e.Identifiers, c.EventTime())
 	tx.linkCooccurring(e.Identifiers, c.EventTime(), cause.Source, cause.ID)
 	withdrawn := slices.DeleteFunc(slices.Clone(traits), func(t event.Trait) bool { return t.Value != "" })
 	if c.Level() < feature.Subjects {

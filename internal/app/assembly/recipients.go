@@ -21,7 +21,7 @@ func (cfg *Config) newEncoders(pseudonyms *wire.Pseudonymiser) (forAPI, forKafka
 }
 
 // recipientGate keeps encrypted values out of events until every group can store them. A group at a lower feature
-// level would reject the whole event.
+// level would accept the event, but drop the value.
 type recipientGate struct {
 	node    func() *node.Node // returns nil until the node is open
 	wasOpen atomic.Bool       // the level that a node reads falls while one of its replicas catches up
