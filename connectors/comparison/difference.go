@@ -26,7 +26,7 @@ type DifferenceSide struct {
 	Cost     Amount             `json:"cost,omitempty" doc:"the order's cost, using the tariffs in priced_by"`
 	Currency string             `json:"currency,omitempty"`
 	Attempts []ExplainedAttempt `json:"attempts,omitempty" doc:"up to 3 sourcing attempts, starting with the first that differs"`
-	Actions  []ExplainedAction  `json:"actions,omitempty"` // the actions of the decision
+	Actions  []ExplainedAction  `json:"actions,omitempty"` // the actions that were considered, including those that were not offered
 }
 
 // ExplainedAttempt is a decision about an order. Its costs are those that its own policy has seen.

@@ -75,6 +75,9 @@ func (d *asyncDocument) addTopic(t topology.Topic, name string) {
 // addEvent adds an event type to its topic.
 func (d *asyncDocument) addEvent(e Event, headers *huma.Schema) {
 	d.schemas[e.Type] = e.Schema
+	if e.IsTombstone {
+		d.schemas[e.Type] = object{"type": "null", "description": "A tombstone: the record has a key and headers, but no value."}
+	}
 	d.messages[e.Type] = object{"name": e.Type, "title": e.Type, "headers": headers,
 		"payload": newReference("components/schemas", e.Type)}
 	channel := d.channels[e.Topic].(object)

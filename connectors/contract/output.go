@@ -18,6 +18,8 @@ type Event struct {
 	// Topic is the alias of its topic; empty if it comes by the API alone.
 	Topic  string
 	Schema *huma.Schema
+	// IsTombstone says that the record has no value in Kafka. Schema then describes it only on the live feed.
+	IsTombstone bool
 }
 
 // Outputs describes what a plan sends out, dead letters included, in the order
@@ -27,7 +29,9 @@ func Outputs(p *topology.Plan) []Event {
 	for _, s := range p.Sinks {
 		o := describeEvent(OutputSchema(s.Port.New()), s.Port.New())
 		addField(o, "cause", causeSchema())
-		list = append(list, Event{Type: s.Port.Name, Topic: s.Topic, Schema: addOutputEnvelope(o, s.Port.Name)})
+		_, isTombstone := s.Port.New().(*operators.Tombstone)
+		list = append(list, Event{Type: s.Port.Name, Topic: s.Topic, Schema: addOutputEnvelope(o, s.Port.Name),
+			IsTombstone: isTombstone})
 	}
 	return append(list, Event{Type: core.DeadLetterType, Topic: topology.DeadLetterTopic,
 		Schema: addOutputEnvelope(deadLetterRecordSchema(), core.DeadLetterType)})
@@ -83,7 +87,8 @@ func deadLetterRecordSchema() *huma.Schema {
 	addField(position, "source", newString("the system that sent the event"))
 	origin := &huma.Schema{AnyOf: []*huma.Schema{position, sourceSchema()}, Description: "where the event came from"}
 	for _, one := range origin.AnyOf {
-		addField(one, "index", &huma.Schema{Type: huma.TypeInteger, Format: "int64", Description: "the event's log index"})
+		addField(one, "index", &huma.Schema{Type: huma.TypeInteger, Format: "int64",
+			Description: "the event's position in its batch, from 0"})
 		addField(one, "time", &huma.Schema{Type: huma.TypeString, Format: "date-time", Nullable: true,
 			Description: "when the event happened"})
 	}

@@ -14,7 +14,7 @@ import (
 const outcomeDismissed = "dismissed"
 
 type dismissalBody struct {
-	Outcome string `json:"outcome" enum:"dismissed,refused"`
+	Outcome string `json:"outcome" enum:"dismissed,refused" doc:"whether the dead letter was dismissed"`
 	Code    string `json:"code,omitempty" doc:"why the dismissal was rejected, such as dead_letter_unknown, erasure_unfinished, paused or feature_level_needed"`
 	Detail  string `json:"detail,omitempty" doc:"human-readable explanation of the code"`
 }
@@ -37,7 +37,7 @@ type dismissPageBody struct {
 type dismissCount struct {
 	Outcome string `json:"outcome" enum:"dismissed,refused,unknown" doc:"unknown means that the cluster did not confirm the dismissal"`
 	Code    string `json:"code,omitempty" doc:"why the dismissal was rejected"`
-	Count   int    `json:"count"`
+	Count   int    `json:"count" doc:"the number of dead letters with this outcome and code"`
 }
 
 // findDismissal returns the cluster's function that dismisses one dead letter.

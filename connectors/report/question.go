@@ -15,7 +15,7 @@ import (
 // Question asks for a report.
 type Question struct {
 	Measure     string                 `json:"measure"` // the report's name
-	By          []string               `json:"by"`      // none: the measure's usual ones; see also [Total]
+	By          []string               `json:"by"`      // the dimensions; empty means the report's default ones, and `total` means none
 	Filters     map[string]string      `json:"filters,omitempty" doc:"the required value of each filtered dimension"`
 	From        string                 `json:"from,omitempty" doc:"the first day"`
 	To          string                 `json:"to,omitempty" doc:"the last day"`

@@ -12,7 +12,6 @@ const (
 	confidences    = "event.Confidence*"
 	contactStates  = "waiting robot resolved service.contactAssigned service.contactUnresolved"
 	agentStatuses  = "available suspended away"
-	alertStates    = "action.State* action.stateExpired"
 	lineOutcomes   = "event.Allocated event.Backordered event.Failed"
 	releaseReasons = "order.reason[A-Z]*"
 	declineReasons = "coupon.ReasonUnknown coupon.ReasonRedeemed coupon.ReasonExpired coupon.ReasonDeleted"
@@ -69,10 +68,10 @@ var knownValues = map[string]string{
 	"worklist.Omission.Reason":         "worklist.Reason* event.ProposalAccepted event.ProposalDeclined",
 
 	// Responses.
-	"action.Alert.State":                  alertStates,
+	"action.Alert.State":                  "action.State*",
 	"action.Alert.WithdrawalReason":       "event.Withdrawn*",
 	"action.AlertItem.About":              "action.About*",
-	"action.AlertItem.State":              alertStates,
+	"action.AlertItem.State":              "action.State* action.stateExpired",
 	"action.Recommendation.Reason":        "action.reason*",
 	"coupon.Check.Reason":                 declineReasons,
 	"customer.Item.Stage":                 "event.Stage*",
@@ -95,7 +94,7 @@ var knownValues = map[string]string{
 	"service.AgentView.Status":         agentStatuses,
 	"service.ContactItem.State":        contactStates,
 	"shelf.Count.Status":               "shelf.Status*",
-	"statistics.Total.Outcome":         "order/trade.Outcome* event.Partial event.Oversold",
+	"statistics.Total.Outcome":         "order/trade.Outcome*",
 	"worklist.Answer.Outcome":          "event.ProposalAccepted event.ProposalDeclined",
 	"comparison.ExplainedLine.Outcome": lineOutcomes,
 	"proposal.ProposalItem.Kind":       proposalKinds,

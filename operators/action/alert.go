@@ -24,7 +24,7 @@ type Alert struct {
 	Trigger    event.Fact          `v:"trigger"`    // the profile event that caused the offer
 	Purpose    string              `v:"purpose"`    // the purpose of the offer's rule
 	Segment    string              `v:"segment"`    // the tier whose response rate the offer counts towards
-	Candidates []Candidate         `v:"candidates"` // best first, at most [MaxCandidates]
+	Candidates []Candidate         `v:"candidates"` // the actions that were considered, best first; at most 16
 	Escalation []event.TimeOut     `v:"escalation"` // the escalation steps
 	Levels     []Level             `v:"levels"`     // escalations so far
 

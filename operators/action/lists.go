@@ -31,7 +31,7 @@ type AlertItem struct {
 	Time     state.Time `v:"time"`  // log time
 	State    string     `v:"state"` // how far the alert has been handled
 	About    string     `v:"about"` // what the alert is about
-	Kind     string     `v:"kind"`  // the kind of a stock alert, or the action
+	Kind     string     `v:"kind"`  // the kind of a stock or master data alert, `execution` for a store, or the action for a customer
 	Location string     `v:"location"`
 	Staff    string     `v:"staff"` // who has taken care of it, or else was last told
 	SKU      string     `v:"sku"`

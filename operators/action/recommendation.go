@@ -14,7 +14,7 @@ import (
 type Recommendation struct {
 	SKU      string        `v:"sku"`
 	Score    state.Decimal `v:"score"`    // orders the list; 0 for a live bestseller that fills it up
-	Reason   string        `v:"reason"`   // in_cart, favourite, tried, viewed, bought_before, bought_together, liked_category, liked_brand or bestseller
+	Reason   string        `v:"reason"`   // why the product is recommended
 	Because  string        `v:"because"`  // the SKU, category or brand that the reason refers to
 	Message  string        `v:"message"`  // the reason in words
 	New      bool          `v:"new"`      // not known to have been bought, looked at or offered

@@ -107,7 +107,7 @@ type CampaignAnswer struct {
 	Left     int64      `v:"left"`   // the number of coupons that can still be granted
 	Total    Counts     `v:"total"`  // the coupon counts of the whole campaign
 	Brands   []BrandRow `v:"brands"` // the coupon counts by brand
-	Places   []Counted  `v:"places"` // the coupon counts by location
+	Places   []Counted  `v:"places"` // one page of the coupon counts, by brand and by location, district or channel
 	Next     string     `v:"next"`   // where the next page of places begins
 
 	Owner string `v:"owner" since:"feature.CampaignReports" rare:"true"` // the brand whose campaign it is, if any

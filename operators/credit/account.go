@@ -121,12 +121,12 @@ type AccountAnswer struct {
 
 // CreditLine is the credit in one currency, from the first to the last day with a booking.
 type CreditLine struct {
-	From     string            `v:"from"` // the first day of the period
-	To       string            `v:"to"`   // the last day of the period
+	From     string            `v:"from"` // the first day with a booking
+	To       string            `v:"to"`   // the last day with a booking
 	Currency string            `v:"currency"`
 	Amount   state.WideDecimal `v:"amount"`  // the total credit
-	Online   state.WideDecimal `v:"online"`  // the credit for online sales
-	Offline  state.WideDecimal `v:"offline"` // the credit for offline sales
+	Online   state.WideDecimal `v:"online"`  // the credit that counts towards the online target
+	Offline  state.WideDecimal `v:"offline"` // the credit that counts towards the offline target; a sale can count towards both
 	Roles    RoleSums          `v:"roles"`   // the credit by role
 }
 

@@ -228,8 +228,8 @@ type SaleAnswer struct {
 	Currency string              `v:"currency"`
 	Amount   state.Decimal       `v:"amount"`   // without what has come back
 	Returned state.Decimal       `v:"returned"` // the returned amount
-	Online   bool                `v:"online"`   // it counts for that target
-	Offline  bool                `v:"offline"`  // whether the sale counts as offline
+	Online   bool                `v:"online"`   // whether the sale counts towards the online target
+	Offline  bool                `v:"offline"`  // whether the sale counts towards the offline target; it can count towards both
 	Policy   int64               `v:"policy"`   // the version whose split applies
 	Shares   []event.CreditShare `v:"shares"`   // each account's share of the sale
 }

@@ -127,7 +127,9 @@ type CouponGranted struct {
 
 // CouponRefused ("coupon.refused") reports that a coupon claim was rejected.
 type CouponRefused struct {
-	Reason   string `v:"reason"`   // why no coupon was granted; see docs/reference/features/coupons.md#claims
+	// Why no coupon was granted; see docs/reference/features/coupons.md#claims. It can also be `fault:CODE`, with
+	// the code of a dead letter.
+	Reason   string `v:"reason"`
 	Customer string `v:"customer"` // the customer id, if any
 	Campaign string `v:"campaign"` // the campaign
 	Brand    string `v:"brand"`    // the claim's brand, or else the campaign's only brand

@@ -29,16 +29,16 @@ type Fact struct {
 	Receipt  string        `v:"receipt"`
 	Case     string        `v:"case"`
 	Campaign string        `v:"campaign"`
-	Medium   string        `v:"medium"`
+	Medium   string        `v:"medium"` // the contact medium, or the medium of an ad or campaign link
 	Query    string        `v:"query"`  // the search text
-	Reason   string        `v:"reason"` // the reason that the event gave
+	Reason   string        `v:"reason"` // detail that depends on the event type, such as the kind of a service request or feedback, or a consent's purpose
 	Score    int64         `v:"score"`  // the score that the customer gave
 	// Destination is where the goods of an order go.
 	Destination *Destination `v:"destination"`
 	// Items are the goods of an order or a sale. Quantity and Amount are those of all.
 	Items []FactItem `v:"items"`
-	// Ordered is the time of the order or sale that a cancellation or return refers to. A home sets that of
-	// a [FactUnnamed] to the day on which it is counted.
+	// Ordered is the time of the order or sale that a cancellation or return refers to. For the kind `order.unnamed`,
+	// it is the day on which the order is counted.
 	Ordered state.Time `v:"ordered"`
 
 	// Timezone is the IANA time zone of a click or a link. The profile keeps the newest one. The timeline omits it.
@@ -276,12 +276,12 @@ type Interest struct {
 	SKU        string     `v:"sku"`
 	Brand      string     `v:"brand"`
 	Category   string     `v:"category"`
-	Viewed     int64      `v:"viewed"`      // how often the customer has viewed the product
+	Viewed     int64      `v:"viewed"`      // how often the customer has viewed the product or scanned its code
 	Tried      int64      `v:"tried"`       // how often the customer has tried the product
 	Favourite  bool       `v:"favourite"`   // whether the product is a favourite
 	InCart     int64      `v:"in_cart"`     // units
 	Bought     int64      `v:"bought"`      // units, less those returned
-	Last       state.Time `v:"last"`        // when the customer last showed interest
+	Last       state.Time `v:"last"`        // the time of the customer's latest event about the product, including a purchase or return
 	LastBought state.Time `v:"last_bought"` // when the customer last bought the product
 
 	Regular bool `v:"regular" since:"feature.RepeatGoods" rare:"true"` // the customer buys it again and again

@@ -12,7 +12,7 @@ var ChannelClasses = []string{"own_store", "franchise_store", "own_online", "mar
 // typed or scanned; from the source on it is a keyed pseudonym.
 type Identifier struct {
 	Type string `v:"type" privacy:"kept" rules:"required"` // the identifier type, such as `email`
-	// The identifier; responses and records have only its pseudonym.
+	// The identifier. Responses and records have only its pseudonym, unless its type is one of `privacy.recipient_types`.
 	Value         string `v:"value" privacy:"pseudonym"`
 	Authenticated bool   `v:"authenticated"` // whether the sender has verified that the identifier is the person's own
 
@@ -286,7 +286,7 @@ type ShadowCompared struct {
 // Choice is what a policy chose for an order.
 type Choice struct {
 	Filled int64         `v:"filled"` // units
-	Cost   state.Decimal `v:"cost"`   // the cost of the plan
+	Cost   state.Decimal `v:"cost"`   // the cost of the plan, without bid prices
 	From   []string      `v:"from"`   // locations, the first eight
 	Rules  []string      `v:"rules"`  // that excluded stock or added cost, the first eight
 }

@@ -31,8 +31,8 @@ type NearbyTag struct {
 	Tag       event.Tag  `v:"tag"` // the tag
 	Zone      string     `v:"zone"`
 	Since     state.Time `v:"since"`     // when the exit first read the tag
-	Last      state.Time `v:"last"`      // accurate to [nearbyReportGap]
-	Sightings int64      `v:"sightings"` // how often the exit has read the tag
+	Last      state.Time `v:"last"`      // when the exit last read the tag, accurate to an hour
+	Sightings int64      `v:"sightings"` // the number of separate bursts of reads at the exit
 }
 
 const (

@@ -24,7 +24,7 @@ type Sensors struct {
 	WithdrawnShare state.Decimal `v:"withdrawn_share"` // the share of those tags that was withdrawn
 
 	Exits []ExitSignals `v:"exits"` // the signals at each exit
-	// The unsold tags that an exit keeps reading, up to [maxShownTags].
+	// The unsold tags that an exit keeps reading; at most 200.
 	NearExit []NearbyTag `v:"near_exit"`
 	// The number of unsold tags near an exit, including those that are not listed.
 	NearExitTotal int64 `v:"near_exit_total"`

@@ -42,7 +42,7 @@ type StockAnswer struct {
 	SKU     string          `v:"sku"`
 	Places  []StockPlace    `v:"places"`  // the stock in each pool
 	Inbound []event.Inbound `v:"inbound"` // the expected supply
-	Unmet   []Unmet         `v:"unmet"`   // latest day first, at most [MaxUnmet]
+	Unmet   []Unmet         `v:"unmet"`   // the unmet demand, latest day first; at most 100 entries
 
 	At state.Time `v:"at" since:"feature.DeliveryServices" rare:"true"` // the time of the places' hours, if the question names a time or selects places
 

@@ -48,7 +48,7 @@ type OrderItem struct {
 	Location string        `v:"location"`  // where it was placed
 	ServedBy []string      `v:"served_by"` // the locations that hold or have sent its goods
 	Lines    int64         `v:"lines"`     // the number of lines
-	Amount   state.Decimal `v:"amount"`    // as ordered. From feature.WideSums on it fits, and older nodes read nothing wider
+	Amount   state.Decimal `v:"amount"`    // the amount as ordered
 	Currency string        `v:"currency"`
 
 	Risks []string `v:"risks" since:"feature.Deadlines" rare:"true"` // why it needs a person

@@ -191,7 +191,7 @@ type ReservationState struct {
 	Expires     state.Time                `v:"expires"`   // when the reservation expires
 	Complete    bool                      `v:"complete"`  // every unit is reserved or taken over
 	Lines       []ReservedLine            `v:"lines"`     // the reservation's lines
-	Decisions   []explanation.DecisionRow `v:"decisions"` // the reservation's decisions
+	Decisions   []explanation.DecisionRow `v:"decisions"` // the sourcing decisions; empty unless `explained` is set
 }
 
 // ReservedLine is one line of a reservation.

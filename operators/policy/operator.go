@@ -155,7 +155,7 @@ type Question struct {
 // newest first.
 type Answer struct {
 	Current event.Policy   `v:"current"` // the active version
-	History []event.Policy `v:"history"` // the earlier versions
+	History []event.Policy `v:"history"` // if requested: the kept versions, newest first, including the active one and the built-in default
 	Shadow  *ShadowState   `v:"shadow"`  // none: nothing is compared
 
 	HoldOutPeriods []event.HoldOutPeriod `v:"hold_out_periods" since:"feature.HoldOuts" rare:"true"` // the actions policy's hold-out periods: those that have ended, then those that run

@@ -32,7 +32,7 @@ type Counts struct {
 	FillsMore int64 `v:"fills_more"` // the decisions in which the shadow policy allocates more units
 	FillsLess int64 `v:"fills_less"` // the decisions in which the shadow policy allocates fewer units
 	Cheaper   int64 `v:"cheaper"`    // the decisions in which the shadow policy allocates as many units, and costs less
-	Dearer    int64 `v:"dearer"`     // the decisions in which the shadow policy costs more
+	Dearer    int64 `v:"dearer"`     // the decisions in which the shadow policy allocates as many units, and costs more
 }
 
 // Difference is an order that the shadow would have decided differently.

@@ -25,9 +25,9 @@ type Overview struct {
 	Waiting  int64 `v:"waiting"`   // the number of queued contacts
 	Load     int64 `v:"load"`      // contacts that are with agents
 	Capacity int64 `v:"capacity"`  // the total capacity of the available agents
-	Handled  int64 `v:"handled"`   // the number of contacts that agents have handled
+	Handled  int64 `v:"handled"`   // the number of contacts that were assigned to agents
 	Resolved int64 `v:"resolved"`  // the number of contacts that agents have resolved
-	LedSales int64 `v:"led_sales"` // the number of sales that followed a contact
+	LedSales int64 `v:"led_sales"` // the orders and receipts within 24 hours after an agent served the customer
 	Unserved int64 `v:"unserved"`  // ended unresolved, with neither agent nor robot
 
 	RobotHandled  int64 `v:"robot_handled"`  // the number of contacts that the bot has handled
@@ -56,9 +56,9 @@ type AgentLine struct {
 	Status   string `v:"status"`    // available, suspended or away
 	Load     int64  `v:"load"`      // the number of contacts that are assigned to the agent
 	Capacity int64  `v:"capacity"`  // the number of contacts that the agent can handle at once
-	Handled  int64  `v:"handled"`   // the number of contacts that the agent has handled
+	Handled  int64  `v:"handled"`   // the number of contacts that were assigned to the agent, including open ones
 	Resolved int64  `v:"resolved"`  // the number of contacts that the agent has resolved
-	LedSales int64  `v:"led_sales"` // the number of sales that followed the agent's contacts
+	LedSales int64  `v:"led_sales"` // the orders and receipts within 24 hours after the agent served the customer
 }
 
 // maxGroupLines bounds an overview, since contacts may name any skill.
@@ -140,13 +140,13 @@ type AgentView struct {
 	Agent    string        `v:"agent"`
 	Status   string        `v:"status"`    // available, suspended or away
 	Reason   string        `v:"reason"`    // the reason that the agent gave for the status
-	Updated  state.Time    `v:"updated"`   // when the status last changed
+	Updated  state.Time    `v:"updated"`   // the event time of the latest status, even if it changed nothing
 	Skills   []string      `v:"skills"`    // the agent's skills
 	Load     int64         `v:"load"`      // the number of contacts that are assigned to the agent
 	Capacity int64         `v:"capacity"`  // the number of contacts that the agent can handle at once
-	Handled  int64         `v:"handled"`   // the number of contacts that the agent has handled
+	Handled  int64         `v:"handled"`   // the number of contacts that were assigned to the agent, including open ones
 	Resolved int64         `v:"resolved"`  // the number of contacts that the agent has resolved
-	LedSales int64         `v:"led_sales"` // the number of sales that followed the agent's contacts
+	LedSales int64         `v:"led_sales"` // the orders and receipts within 24 hours after the agent served the customer
 	Contacts []ContactLine `v:"contacts"`  // the oldest first
 
 	Suspended bool `v:"suspended" since:"feature.ContactTransfers" rare:"true"` // also while they are away

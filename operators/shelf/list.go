@@ -147,8 +147,8 @@ type Count struct {
 	Session  string     `v:"session"` // the count session's id
 	Status   string     `v:"status"`  // how far the count has progressed
 	Location string     `v:"location"`
-	Zones    []string   `v:"zones"`   // the counted zones
-	Readers  []string   `v:"readers"` // the readers that take part
+	Zones    []string   `v:"zones"`   // the zones to count; empty means the whole location
+	Readers  []string   `v:"readers"` // the handhelds whose reads belong to the session even if they don't name it
 	Started  state.Time `v:"started"` // when the count started
 	Ended    state.Time `v:"ended"`   // when the count ended
 

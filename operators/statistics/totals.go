@@ -50,7 +50,7 @@ func (o *Totals) answerTotals(r operators.Reader, q *TotalsQuestion) (*TotalsAns
 // Total is the sum of one outcome. Units are [event.WholeUnits].
 type Total struct {
 	Outcome   string            `v:"outcome"`                               // what happened to the units
-	Documents int64             `v:"documents"`                             // the number of orders or receipts
+	Documents int64             `v:"documents"`                             // the number of documents with this outcome, such as orders, shipments, returns or receipts
 	Lines     int64             `v:"lines"`                                 // the number of lines
 	Units     int64             `v:"units"`                                 // the number of units
 	Amount    state.WideDecimal `v:"amount"`                                // the value of the units

@@ -50,7 +50,7 @@ type Customer struct {
 	Identifiers []string            `v:"identifiers"` // type and the first six digits of the pseudonym
 	Value       event.CustomerValue `v:"value"`       // the customer's value, tier and lifecycle phase
 	Stages      []event.BrandStage  `v:"stages"`      // the lifecycle phase with each brand
-	Visits      int64               `v:"visits"`      // the number of visits
+	Visits      int64               `v:"visits"`      // the number of store visits
 	Purchases   int64               `v:"purchases"`   // days with a purchase
 	Presence    *event.Presence     `v:"presence"`    // current location, if known
 	Interests   []event.Interest    `v:"interests"`   // strongest first
@@ -62,8 +62,8 @@ type Customer struct {
 	Traits      []event.Trait       `v:"traits"`      // the customer's traits
 	Segments    []string            `v:"segments"`    // live or not, in the order of the policy
 	Media       []string            `v:"media"`       // by which they can be reached
-	FirstTouch  *event.Touch        `v:"first_touch"` // the first marketing touch
-	LastTouch   *event.Touch        `v:"last_touch"`  // the latest marketing touch
+	FirstTouch  *event.Touch        `v:"first_touch"` // the customer's first interaction, in any channel
+	LastTouch   *event.Touch        `v:"last_touch"`  // the customer's latest interaction, in any channel
 	Timeline    []event.Fact        `v:"timeline"`    // newest first
 	Next        Actions             `v:"next"`        // next best actions
 

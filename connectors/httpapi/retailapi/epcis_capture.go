@@ -49,7 +49,7 @@ type captureJob struct {
 	ID        string             `json:"captureID"`             // the capture job's id
 	Created   time.Time          `json:"createdAt"`             // when the job started
 	Finished  time.Time          `json:"finishedAt"`            // when the job finished
-	Running   bool               `json:"running"`               // whether the job is still running
+	Running   bool               `json:"running"`               // always false, because a capture finishes before its response
 	Success   bool               `json:"success"`               // whether all events were captured
 	Behaviour string             `json:"captureErrorBehaviour"` // what the job does with an invalid event
 	Errors    []*problem.Problem `json:"errors" doc:"the first 100 errors"`

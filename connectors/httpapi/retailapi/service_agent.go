@@ -25,9 +25,9 @@ type AgentWork struct {
 	Skills    []string         `json:"skills" nullable:"false"` // the agent's skills
 	Load      int64            `json:"load"`                    // the number of contacts that are assigned to the agent
 	Capacity  int64            `json:"capacity" doc:"maximum concurrent contacts; 0 before the agent's first status event"`
-	Handled   int64            `json:"handled"`   // the number of contacts that the agent has handled
+	Handled   int64            `json:"handled"`   // the number of contacts that were assigned to the agent, including open ones
 	Resolved  int64            `json:"resolved"`  // the number of contacts that the agent has resolved
-	LedSales  int64            `json:"led_sales"` // the number of sales that followed the agent's contacts
+	LedSales  int64            `json:"led_sales"` // the orders and receipts within 24 hours after the agent served the customer
 	Contacts  []ServiceContact `json:"contacts" nullable:"false" doc:"the agent's contacts, in order of assignment"`
 }
 

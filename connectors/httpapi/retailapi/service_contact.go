@@ -44,7 +44,7 @@ type ContactCard struct {
 type ContactCustomer struct {
 	Customer  string        `json:"customer" doc:"the customer's id"`
 	Tier      string        `json:"tier,omitempty"`
-	Purchases int64         `json:"purchases"` // the number of purchases
+	Purchases int64         `json:"purchases"` // the number of days with a purchase
 	Cases     []string      `json:"cases" nullable:"false" doc:"the customer's open cases"`
 	Orders    []ContactFact `json:"orders" nullable:"false" doc:"the 5 newest orders and receipts among the customer's last 100 profile events"`
 	Timeline  []ContactFact `json:"timeline" nullable:"false" doc:"the customer's last 20 profile events, the newest first"`
@@ -59,7 +59,7 @@ type ContactFact struct {
 	Order    string        `json:"order,omitempty"`
 	Receipt  string        `json:"receipt,omitempty"`
 	Case     string        `json:"case,omitempty"`
-	Reason   string        `json:"reason,omitempty"` // the reason that the event gave
+	Reason   string        `json:"reason,omitempty"` // detail that depends on the event type, such as the kind of a service request or feedback, or a consent's purpose
 	Amount   string        `json:"amount,omitempty"` // the value of the goods
 	Currency string        `json:"currency,omitempty"`
 	Goods    []ContactGood `json:"goods" nullable:"false"` // the products involved

@@ -88,7 +88,7 @@ func buildTransfer(c *access.Caller, in *transferInput) (*event.ServiceTransferr
 // TransferTargets are those to whom a contact can go, in the order of their names.
 type TransferTargets struct {
 	Agents  []TargetAgent `json:"agents" nullable:"false" doc:"agents with capacity for another contact"`
-	Skills  []TargetSkill `json:"skills" nullable:"false"` // the skill groups that can take a contact
+	Skills  []TargetSkill `json:"skills" nullable:"false"` // the matching skill groups, including those without an available agent
 	HasMore bool          `json:"more" doc:"true if results were omitted; use a longer prefix"`
 }
 

@@ -10,8 +10,8 @@ import (
 	"anabranch.dev/connectors/contract"
 )
 
-// CompleteDocument describes the fields of the bodies that huma has derived, and opens the enums of responses.
-// Call it once, after the last route was added.
+// CompleteDocument describes the fields of the bodies that huma has derived, and opens the objects and enums of
+// responses. Call it once, after the last route was added.
 func (r *Router) CompleteDocument() {
 	s := r.Schemas
 	for name, schema := range s.registry.Map() {
@@ -36,6 +36,9 @@ func (r *Router) CompleteDocument() {
 	for object := range inResponses {
 		if inRequests[object] { // huma validates requests against these very schemas
 			continue
+		}
+		if object.AdditionalProperties == false { // a later release may add fields
+			object.AdditionalProperties = nil
 		}
 		for _, field := range object.Properties {
 			contract.OpenEnum(field)

@@ -19,7 +19,7 @@ type Movement struct {
 	Sequence uint64     `v:"sequence"` // the movement's sequence number
 	Time     state.Time `v:"time"`     // event time
 	Booked   state.Time `v:"booked"`   // log time
-	Cause    string     `v:"cause"`    // the name of a [Kind]
+	Cause    string     `v:"cause"`    // the kind of movement
 	Document string     `v:"document"` // the receipt, shipment, delivery, transfer or count number, if any
 	Detail   string     `v:"detail"`   // detail that depends on the cause, such as an adjustment's reason
 	Quantity int64      `v:"quantity"` // as reported
@@ -66,7 +66,7 @@ type History struct {
 	Movements []Movement `v:"movements"` // the one booked last comes first
 	Opening   int64      `v:"opening"`   // what was on hand before the oldest of them
 	Older     string     `v:"older"`     // what has become of the movements before
-	Next      string     `v:"next"`      // the cursor of those, with [OlderKept]
+	Next      string     `v:"next"`      // the cursor of the older movements, if `older` is `kept`
 }
 
 // What [History.Older] can be.

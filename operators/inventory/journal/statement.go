@@ -29,7 +29,7 @@ type Statements struct {
 	Shelves []Statement `v:"shelves"`      // the stock and its history in each pool
 	HasMore bool        `v:"more_shelves"` // the list is cut
 
-	HidesOrders bool `v:"orders_hidden"` // see [Statements.HideOrders]
+	HidesOrders bool `v:"orders_hidden"` // whether order and receipt numbers are omitted, because the token may see only stock
 }
 
 // HideOrders takes out what names an order or a receipt, for a reader who may see only stock.
@@ -64,7 +64,7 @@ type Statement struct {
 	ATP         int64  `v:"atp"`
 
 	BlockedBy   []string      `v:"blocked_by"`   // what blocks the units
-	ReservedFor []Holder      `v:"reserved_for"` // may leave some out; see [ListHolders]
+	ReservedFor []Holder      `v:"reserved_for"` // who has reserved the units; may be incomplete if the SKU has many reservations
 	Confidence  state.Decimal `v:"confidence"`   // the confidence in the stock figure, from 0 to 1
 	InTransit   int64         `v:"in_transit"`
 	Deficit     int64         `v:"deficit"` // the units that were taken beyond those on hand

@@ -35,7 +35,7 @@ type DecisionRow struct {
 	Attempt  int64           `v:"attempt"`
 	Round    int64           `v:"round"`
 	Time     state.Time      `v:"time"`   // log time
-	Failed   bool            `v:"failed"` // whether the allocation failed
+	Failed   bool            `v:"failed"` // true if no unit was allocated or backordered; false if only some failed
 	Because  string          `v:"because"`
 	Policy   event.PolicyRef `v:"policy"`
 	Origin   event.Origin    `v:"origin"`                            // where the order was placed
@@ -49,7 +49,7 @@ type DecisionRow struct {
 
 	Deliveries []event.Delivery `v:"deliveries" since:"feature.DeliveryServices" rare:"true"` // the planned deliveries
 
-	// Optimality is [Proven] or [NotProven]. It is empty if the order did not get its plan, or an earlier release decided.
+	// Whether the plan is proven to be the cheapest. Empty if the order did not get its plan, or an earlier release decided.
 	Optimality string `v:"optimality" since:"feature.OptimalSplits" rare:"true"`
 	// IsLaterParcel says that the order had another parcel, so that even a plan's first new parcel costs the split.
 	IsLaterParcel bool `v:"later_parcel" since:"feature.WholeOrders" rare:"true"`
@@ -81,7 +81,7 @@ type PlaceTerms struct {
 	Split       state.Decimal       `v:"split"`       // per parcel after the first
 	Handling    state.Decimal       `v:"handling"`    // per unit
 	Opportunity state.Decimal       `v:"opportunity"` // the bid prices of the units that it could fill alone
-	Markdown    state.Decimal       `v:"markdown"`    // the markdown term of the cost
+	Markdown    state.Decimal       `v:"markdown"`    // always 0
 	Fills       int64               `v:"fills"`       // units it could fill alone
 	Alone       state.Decimal       `v:"alone"`       // what that would cost
 	Free        int64               `v:"free"`        // parcels left today, -1 when not limited

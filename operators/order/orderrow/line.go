@@ -27,7 +27,7 @@ type Line struct {
 	Returned    int64          `v:"returned"`                          // the shipped units that were returned
 	ShippedAt   state.Time     `v:"shipped_at"`                        // event time of the last shipment
 	Parts       []ReservedPart `v:"parts"`                             // the reserved units, by location
-	Former      []FormerPart   `v:"former"`                            // at most [maxFormer]
+	Former      []FormerPart   `v:"former"`                            // up to 8 stock pools where the line's reservation has ended
 	Decimals    int64          `v:"decimals" since:"feature.Decimals"` // the decimal places of all the line's quantities
 
 	// Whether the product needs no stock.
@@ -41,12 +41,12 @@ type Line struct {
 
 	SupplyDue state.Time `v:"supply_due" since:"feature.Deadlines" rare:"true"` // by when the goods of its backorder should have come
 
-	MostFailed int64 `v:"most_failed" since:"feature.TradeJournal" rare:"true"` // see [Line.NoteFailed]
+	MostFailed int64 `v:"most_failed" since:"feature.TradeJournal" rare:"true"` // the highest number of failed units before a retry
 
 	// The line's number in the newest version, if it differs.
 	SentAs int64 `v:"sent_as" since:"feature.LineIdentity" rare:"true"`
 
-	// Only an order with a [Proration] keeps them. Use [Line.ReadShares] and [Line.SetShares].
+	// The line's shares of the order's discounts; null unless they are prorated in whole minor units.
 	Shares *Shares `v:"shares" since:"feature.MinorUnits" rare:"true"`
 }
 

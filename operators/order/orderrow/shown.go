@@ -12,7 +12,7 @@ type PickupState struct {
 	Location  string     `v:"location"`   // empty if no store was found
 	Nearest   bool       `v:"nearest"`    // the order has named no store
 	State     string     `v:"state"`      // deciding, reserved, picking, sent_to_store, ready, collected, expired, backordered, cancelled or failed
-	CollectBy state.Time `v:"collect_by"` // when the pickup expires
+	CollectBy state.Time `v:"collect_by"` // when the pickup expires; null until it is ready
 
 	// Whether other locations may send units to the store.
 	ShipToStore bool `v:"ship_to_store" since:"feature.ShipToStore" rare:"true"`
@@ -41,7 +41,7 @@ func (s *PickupState) asPlaced() *event.Pickup {
 type Deadline struct {
 	Location string     `v:"location"`
 	Attempt  int64      `v:"attempt"`  // that gave it the units
-	Step     string     `v:"step"`     // accept, ship, ready or collect
+	Step     string     `v:"step"`     // `accept`, `ship`, `ready` or `collect`
 	Due      state.Time `v:"due"`      // when the step is due
 	MovesAt  state.Time `v:"moves_at"` // when another place is sought; not set if none will be
 

@@ -104,7 +104,7 @@ type State struct {
 	Currency   string       `v:"currency"`
 	Origin     event.Origin `v:"origin"`      // where the order was placed
 	PromisedBy state.Time   `v:"promised_by"` // the promised delivery time, if any
-	// Destination is nil if the order named none.
+	// Where the goods go; null if the order has no destination.
 	Destination *event.Destination        `v:"destination"`
 	Backorder   bool                      `v:"backorder"` // whether the order may wait for supply
 	Reserved    int64                     `v:"reserved"`  // the units that are reserved for the order
@@ -118,7 +118,7 @@ type State struct {
 	Reservation string               `v:"reservation" since:"feature.OrderOptions" rare:"true"`
 	History     []event.OrderChanged `v:"history" since:"feature.OrderOptions" rare:"true"`  // oldest first
 	Parked      int64                `v:"parked" since:"feature.OrderOptions" rare:"true"`   // events that wait for the running attempt
-	Imported    string               `v:"imported" since:"feature.OrderOptions" rare:"true"` // history or open, if an import has brought it
+	Imported    string               `v:"imported" since:"feature.OrderOptions" rare:"true"` // `history` or `open`, if the order was imported
 
 	// The group of locations that the order is limited to, if any.
 	LocationGroup string `v:"location_group" since:"feature.LocationGroups" rare:"true"`
