@@ -103,11 +103,17 @@ func TestOperationsHaveDescribedTags(t *testing.T) {
 	}
 }
 
+// goSymbol matches a link in Go's style, a feature level, and nil.
+var goSymbol = regexp.MustCompile(`\[[A-Za-z][\w.]*\]|\bfeature\.[A-Z]\w+|\bnil\b`)
+
 func TestOutputFieldsAreDescribedAndOpen(t *testing.T) {
 	check := func(name string, field *publishedSchema) {
 		if field.Description == "" || strings.HasPrefix(field.Description, "Known values:") {
 			t.Errorf("%s has no description: give its Go field a comment, and run 'go generate ./docs'. "+
 				"A response's schema must come from route.Schemas.DescribeOutput", name)
+		}
+		if symbol := goSymbol.FindString(field.Description); symbol != "" {
+			t.Errorf("the description of %s has %q; word the field's comment for a reader of JSON", name, symbol)
 		}
 		// A record's type is its only value, now and later.
 		isConstant := strings.HasSuffix(name, ".type") && len(field.Enum) == 1

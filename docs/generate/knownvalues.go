@@ -20,6 +20,8 @@ const (
 	gateMovements  = "event.BookedReceipt event.BookedTransfer*"
 	movementKinds  = "sale return shipment void receipt transfer_out transfer_in adjustment count import rfid epcis " +
 		"withheld released"
+	orderRisks = "order/deadline.Risk[A-Z]* event.AlertAcceptOverdue event.AlertShipOverdue event.AlertReadyOverdue " +
+		"event.AlertCollectOverdue"
 	masterDataAlerts = "event.AlertShared* event.AlertSurvey* event.AlertMixedCurrencies"
 )
 
@@ -72,21 +74,29 @@ var knownValues = map[string]string{
 	"action.Alert.WithdrawalReason":       "event.Withdrawn*",
 	"action.AlertItem.About":              "action.About*",
 	"action.AlertItem.State":              "action.State* action.stateExpired",
+	"action.Candidate.Fate":               "action.fate* action.Reason* -action.ReasonResolved -action.ReasonReassigned",
 	"action.Recommendation.Reason":        "action.reason*",
 	"coupon.Check.Reason":                 declineReasons,
 	"customer.Item.Stage":                 "event.Stage*",
 	"event.BrandStage.Stage":              "event.Stage*",
 	"event.Difference.Kind":               "event.Difference*",
+	"explanation.DecisionRow.Optimality":  "order/explanation.Proven order/explanation.NotProven",
 	"explanation.LineExplanation.Outcome": lineOutcomes,
 	"inventory.TransferItem.State":        "inventory.transferInTransit inventory.transferReceived inventory.transferUnannounced",
+	"journal.Movement.Note":               "inventory/journal.Note*",
 	"journal.Movement.Cause":              movementKinds,
+	"journal.Statement.BlockedBy":         "location_deleted bundle not_found tags_missing low_confidence",
 	"order.DecisionItem.Outcome":          "order.outcomeDecided event.Failed",
+	"order.OrderItem.Risks":               orderRisks,
 	"order.Quote.Outcome":                 lineOutcomes + " event.Partial",
 	"order.ReservationState.State":        "order.Deciding reserved taken_over expired cancelled failed",
 	"orderrow.PickupState.State": "order.Deciding reserved picking sent_to_store ready collected expired " +
 		"backordered cancelled failed",
 	"orderrow.Return.State":            "order/orderrow.Return*",
 	"orderrow.Shipment.State":          "event.ChangeShipped event.ChangeCollected event.ChangeSentToStore event.ChangeVoided",
+	"orderrow.Deadline.Step":           "order/deadline.Step*",
+	"orderrow.State.Imported":          "order/orderrow.Imported*",
+	"orderrow.State.Risks":             orderRisks,
 	"orderrow.State.State":             "starting taking asking measuring holding importing decided",
 	"proposal.ProposalItem.Confidence": confidences,
 	"proposal.ProposalItem.State":      "event.ProposalOpen event.ProposalAccepted event.ProposalDeclined",

@@ -57,7 +57,7 @@ type Candidate struct {
 	Score   event.ActionScore `v:"score"`   // the terms by which the action was ranked
 	For     state.Decimal     `v:"for"`     // the rule's offers that had a response, weighted by age
 	Against state.Decimal     `v:"against"` // the rule's offers that had no response, weighted by age
-	Fate    string            `v:"fate"`    // offered, or why not
+	Fate    string            `v:"fate"`    // `offered`, or why the action was not offered
 }
 
 // Level is one escalation of an alert.
