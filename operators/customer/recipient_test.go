@@ -85,14 +85,14 @@ func TestSharedAnchorLeavesNoValueOnUnlinkedIdentifiers(t *testing.T) {
 			s.settle()
 		}
 		s.seals = true
-		s.consent(true, "phone:store", "wechat:ann", "wechat:other")
-		s.consent(true, "phone:store", "email:bob", "wechat:bob")
+		s.consent(true, "phone:store", "weibo:ann", "weibo:other")
+		s.consent(true, "phone:store", "email:bob", "weibo:bob")
 		s.logIn("phone:store", "email:eve")
 		s.settle()
 		s.seals = false // these put the unlinked identifiers on the topic, with any value that they have
-		s.consent(true, "wechat:other")
+		s.consent(true, "weibo:other")
 		s.consent(true, "email:eve")
-		s.expectRecipients("at the end", "", "", "", "", "", "email:bob wechat:bob", "wechat:ann")
+		s.expectRecipients("at the end", "", "", "", "", "", "email:bob weibo:bob", "weibo:ann")
 	})
 }
 
@@ -180,4 +180,20 @@ func TestReminderNamesCurrentRecipients(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The link ends the email's erasure only after the email has seen, and ignored, the event's value.
+func TestErasedEmailOfANewAccountIsARecipient(t *testing.T) {
+	inBothHomes(t, func(t *testing.T, s *stateConsumer) {
+		s.seals = true
+		s.switchTopic(true)
+		s.consent(true, "email:ann")
+		s.settle()
+		s.erase("email:ann")
+		s.settle()
+		s.logIn("account:2", "email:ann")
+		s.settle()
+		s.consent(true, "account:2")
+		s.expectRecipients("after the return", "account:2 email:ann")
+	})
 }

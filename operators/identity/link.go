@@ -23,7 +23,7 @@ func (o *Operator) linkIdentifiers(c operators.Context, e *event.IdentityLinked)
 	tx.mayBeGuest = c.Level() >= feature.Guests
 	tx.linkToAnchor(e.Identifiers, &event.LinkEvidence{Source: c.Cause().Source, ID: c.Cause().ID, Rule: tx.respellRule(e.Rule),
 		Time: c.EventTime(), Authenticated: e.Authenticated})
-	tx.repeatRecipients(e.Identifiers, c.EventTime())
+	tx.repeatRecipients(e.Identifiers, c.EventTime(), e.Authenticated)
 	expirer{tx}.reportRepeatedLink()
 	if e.Timezone != "" && c.Level() >= feature.CustomerZones {
 		reportTimezone(tx, e, isAdmitted)

@@ -343,8 +343,9 @@ func (tx *txn) linkCooccurring(ids []event.Identifier, t state.Time, source, id 
 	if len(ids) < 2 {
 		return
 	}
-	tx.linkToAnchor(ids, &event.LinkEvidence{Source: source, ID: id, Rule: RuleTogether, Time: t, Authenticated: areAuthenticated(ids)})
-	tx.repeatRecipients(ids, t)
+	isAuthenticated := areAuthenticated(ids)
+	tx.linkToAnchor(ids, &event.LinkEvidence{Source: source, ID: id, Rule: RuleTogether, Time: t, Authenticated: isAuthenticated})
+	tx.repeatRecipients(ids, t, isAuthenticated)
 }
 
 // linkToAnchor links the strongest identifier with each of the others. If that is a phone number, an email address

@@ -59,11 +59,18 @@ func sendRecipient(tx *txn, id *event.Identifier, at state.Time) {
 	}
 }
 
-// repeatRecipients follows an event's links, if the event has ended the anchor's erasure. Only now do the other
-// identifiers know of that.
-func (tx *txn) repeatRecipients(ids []event.Identifier, at state.Time) {
-	if tx.before.Excluded == Erased && tx.status.Excluded == "" {
+// repeatRecipients follows an event's links, if the event has ended the anchor's erasure, or may end that of another
+// identifier. The other identifiers learn of that only from the links.
+func (tx *txn) repeatRecipients(ids []event.Identifier, at state.Time, isAuthenticated bool) {
+	switch {
+	case tx.before.Excluded == Erased && tx.status.Excluded == "":
 		tx.sendRecipients(ids, at)
+	case isAuthenticated && tx.status.admitsRecipient(at):
+		for i := range ids {
+			if ids[i].Sealed != "" && event.IdentifierKey(ids[i]) != tx.c.Key() {
+				sendRecipient(tx, &ids[i], at)
+			}
+		}
 	}
 }
 
