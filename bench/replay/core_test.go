@@ -33,6 +33,7 @@ type machine struct {
 	stop    func()            // ends the store's writer, which first makes all rows durable
 	follow  func(index.Store) // gets the store before it runs; may be nil
 	decoder connectors.Decoder
+	privacy *wire.Pseudonymiser
 	codec   state.Codec
 	index   uint64
 	next    map[string]int64
@@ -87,7 +88,7 @@ func newUnopenedMachine(t testing.TB, reserved int, plan *topology.Plan, clock c
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := &machine{t: t, decoder: wire.NewDecoder(pseudonyms, retailwire.Formats()...), codec: codec.New(),
+	m := &machine{t: t, privacy: pseudonyms, decoder: wire.NewDecoder(pseudonyms, retailwire.Formats()...), codec: codec.New(),
 		next: map[string]int64{}, dead: map[string]int{}, seen: map[string]int{}, acks: make([]core.Ack, 257)}
 	dir := t.TempDir()
 	m.open = func() {

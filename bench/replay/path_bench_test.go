@@ -16,6 +16,8 @@ import (
 	"anabranch.dev/engine/view"
 	"anabranch.dev/internal/lib/metrics"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 )
@@ -26,12 +28,20 @@ var pathLoads = []eventLoad{
 	{name: "path", topic: retail.TopicSales, path: &pathLoad{}},
 	{name: "path,customers=5000", topic: retail.TopicSales, path: &pathLoad{customers: 5000}},
 	{name: "path,resend", topic: retail.TopicSales, path: &pathLoad{resendWindow: 15 * state.Minute}},
+	{name: "path,traced", topic: retail.TopicSales, path: &pathLoad{isTraced: true}},
+	{name: "path,state-topics", topic: retail.TopicSales, path: &pathLoad{customers: 5000, hasStateTopics: true}},
+	{name: "path,recipients", topic: retail.TopicSales,
+		path: &pathLoad{customers: 5000, hasStateTopics: true, recipientTypes: []string{"loyalty"}}},
 }
 
 // pathLoad is a backlog of one-line orders, as in the comparison with other systems. A few SKUs get most of them.
 type pathLoad struct {
 	customers    int
 	resendWindow state.Time
+
+	isTraced       bool // each order has a traceparent header
+	hasStateTopics bool // fulfilment orders and customers are published
+	recipientTypes []string
 }
 
 const (
@@ -61,9 +71,12 @@ type pathRun struct {
 func beginPath(t testing.TB, load eventLoad, orders int) *pathRun {
 	plan := retailPlan(t)
 	m := newUnopenedMachine(t, state.ReserveShards(256, 1).Reserved, plan, core.ClockWall, nil)
-	r := &pathRun{machine: m, encoder: newPathEncoder(t)}
+	r := &pathRun{machine: m, encoder: newPathEncoder(t, m.privacy, load.path.recipientTypes)}
 	registry := metrics.New()
 	m.decoder.(*wire.Decoder).CountUnknownFields(func(eventType, field string) { registry.CountUnknownField(eventType, field) })
+	if types := load.path.recipientTypes; types != nil {
+		m.decoder.(*wire.Decoder).SealRecipients(types, func() bool { return true })
+	}
 	r.index = index.New(index.Config{Plan: plan, Codec: m.codec, Shards: 256, MaxBytes: 256 << 20, OpenView: r.openView,
 		Groups: func() []int { return []int{0} }, NextChange: func() <-chan struct{} { return nil },
 		Applied: func() uint64 { return 0 }, Log: slog.New(slog.DiscardHandler)})
@@ -75,17 +88,42 @@ func beginPath(t testing.TB, load eventLoad, orders int) *pathRun {
 
 	m.seen, m.observe = nil, r.encodeRecord
 	m.openTopics(retail.TopicStock, retail.TopicSales)
+	if load.path.hasStateTopics {
+		r.enableStateTopics()
+	}
 	r.countStock()
 	if window := load.path.resendWindow; window > 0 {
 		control := &core.Control{Kind: core.ControlResend, To: int64(window)}
 		r.applyEntry(&core.Entry{Level: r.core.Level(), Time: loadStart, Items: []core.Item{{Control: control}}})
 	}
 	r.makeOrders(load.path.customers, orders)
+	if load.path.isTraced {
+		r.addTraceHeaders()
+	}
 	return r
 }
 
-func newPathEncoder(t testing.TB) *wire.Encoder {
-	encoder, err := wire.NewEncoder(wire.EncoderConfig{Cluster: "bench", Topics: retail.DefaultTopics()})
+func (r *pathRun) enableStateTopics() {
+	outputs := event.DefaultOutputsPolicy()
+	outputs.FulfilmentOrders, outputs.CustomerStates = true, true
+	e := operators.Event{Source: "bench", ID: "outputs", Type: "policy.published", Time: loadStart,
+		Payload: state.Nested{Value: &event.PolicyPublished{Name: policy.NameOutputs, Outputs: outputs}}}
+	r.applyAt(loadStart, []core.Item{{Command: &core.Command{Event: e}}})
+}
+
+func (r *pathRun) addTraceHeaders() {
+	for _, f := range r.fetches {
+		for i := range f.Records {
+			record := &f.Records[i]
+			value := fmt.Appendf(nil, "00-%032x-%016[1]x-01", record.Offset+1)
+			record.Headers = []connectors.Header{{Key: "traceparent", Value: value}}
+		}
+	}
+}
+
+func newPathEncoder(t testing.TB, privacy *wire.Pseudonymiser, recipientTypes []string) *wire.Encoder {
+	encoder, err := wire.NewEncoder(wire.EncoderConfig{Cluster: "bench", Topics: retail.DefaultTopics(),
+		Privacy: privacy, RecipientTypes: recipientTypes})
 	if err != nil {
 		t.Fatal(err)
 	}
