@@ -34,7 +34,7 @@ export default defineConfig({
     chunkSizeWarningLimit: 1000, // one script has all pages
     license: { fileName: "console-licences.txt" },
     // ../console.go serves the names that begin so.
-    rollupOptions: {
+    rolldownOptions: {
       output: { entryFileNames: "console.js", chunkFileNames: "console-[name].js", assetFileNames: "console[extname]" },
     },
   },

@@ -55,7 +55,7 @@ export class Draft {
     try {
       parsed = JSON.parse(this.text);
     } catch (error) {
-      throw new Error(t("The draft is not valid JSON: {reason}", { reason: toError(error).message }));
+      throw new Error(t("The draft is not valid JSON: {reason}", { reason: toError(error).message }), { cause: error });
     }
     const document = parsed?.current ?? parsed;
     const { name } = this.seen.current;
