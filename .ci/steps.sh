@@ -163,8 +163,8 @@ check_generated() {
 # check_python checks the script that runs Vowpal Wabbit, and the guides' consumers: their format, lints, types and tests.
 check_python() (
   venv=${XDG_CACHE_HOME:-$HOME/.cache}/anabranch/quality
-  python3 -c 'import ensurepip' 2>/dev/null || { apt-get update -q && apt-get install -y -q python3-venv; } || exit
-  python3 -m venv "$venv" &&
+  # Vowpal Wabbit has no build for a later Python.
+  "python$(<.python-version)" -m venv "$venv" &&
     "$venv/bin/pip" install -q --disable-pip-version-check -r bench/quality/requirements.txt &&
     announce "$venv/bin/ruff" format --no-cache --diff bench/quality docs/consumers &&
     announce "$venv/bin/ruff" check --no-cache bench/quality docs/consumers &&

@@ -76,7 +76,7 @@ func readDashboard(t *testing.T) (d dashboard) {
 func query(t *testing.T, where, text string) (names []string) {
 	t.Helper()
 	text = strings.NewReplacer("$__rate_interval", "5m", "$job", "shop").Replace(text)
-	expr, err := parser.ParseExpr(text)
+	expr, err := parser.NewParser(parser.Options{}).ParseExpr(text)
 	if err != nil {
 		t.Errorf("%s: %v\n%s", where, err, text)
 		return nil

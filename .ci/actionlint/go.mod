@@ -1,7 +1,7 @@
 // Pins actionlint apart from the modules that Anabranch is built of.
 module anabranch.dev/ci/actionlint
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/rhysd/actionlint/cmd/actionlint
 

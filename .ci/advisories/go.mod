@@ -1,7 +1,7 @@
 // Pins govulncheck apart from the modules that Anabranch is built of.
 module anabranch.dev/ci/advisories
 
-go 1.26.0
+go 1.27.0
 
 tool golang.org/x/vuln/cmd/govulncheck
 
