@@ -163,18 +163,18 @@ func (f *Fetcher) decodePartition(p *partition, rp *kmsg.FetchResponseTopicParti
 	}, rp, unpack, nil)
 	defer f.records.reset()
 	fetch := connectors.Fetch{Partition: p.id, From: p.position, Position: next, Stable: rp.LastStableOffset}
-	if large, ok := errors.AsType[*kgo.ErrDecompressTooLarge](got.Err); ok {
+	n := len(got.Records)
+	if large, ok := errors.AsType[*kgo.ErrDecompressTooLarge](got.Err); ok && n == 0 {
 		if unpack.left > 0 { // otherwise the next response begins with this batch
 			fetch.Records = []connectors.RawRecord{{Offset: max(large.Offset, next), TooLarge: true}}
 			fetch.Position = large.NextOffset
 		}
 		return fetch, nil
 	}
-	n := len(got.Records)
 	switch {
 	case got.Err != nil && n == 0:
 		return fetch, got.Err
-	case got.Err != nil: // the next response begins with the damaged batch
+	case got.Err != nil: // the next response begins with the damaged or oversized batch
 		fetch.Position = got.Records[n-1].Offset + 1
 	}
 	if n > 0 {
