@@ -98,19 +98,21 @@ func TestVoidWaitsBehindParkedShipment(t *testing.T) {
 
 // A void needs no lines while its shipment is the only one, even if another shipment is waiting behind the void.
 func TestVoidWithoutLinesIgnoresShipmentsBehindIt(t *testing.T) {
-	n := newNetwork(retailPlan(t), 1)
-	listA := func(units int64) []event.Line { return []event.Line{{Line: 1, SKU: "A", Quantity: units}} }
-	n.Deliver("stock.counted", &event.StockCounted{SKU: "A", Location: "shop", Pool: "store", Quantity: 5})
-	n.Deliver("order.placed", newOrder("O1", listA(3)...))
-	n.Deliver("order.shipped", &event.OrderShipped{Order: "O1", Document: "S1", Lines: listA(2)})
-	n.Now += state.Second
-	n.Deliver("shipment.voided", &event.ShipmentVoided{Order: "O1", Document: "S1"})
-	n.Now += state.Second
-	n.Deliver("order.shipped", &event.OrderShipped{Order: "O1", Document: "S2", Lines: listA(1)})
-	n.Settle()
-	n.verify(t, 1)
-	if l := n.line(t, "O1", 1); l.Shipped != 1 || l.Reserved() != 2 || len(n.Dead) > 0 {
-		t.Errorf("line %+v, dead letters %v; want one unit shipped and two reserved", l, n.Dead)
+	for _, second := range []string{"S2", "S1"} {
+		n := newNetwork(retailPlan(t), 1)
+		listA := func(units int64) []event.Line { return []event.Line{{Line: 1, SKU: "A", Quantity: units}} }
+		n.Deliver("stock.counted", &event.StockCounted{SKU: "A", Location: "shop", Pool: "store", Quantity: 5})
+		n.Deliver("order.placed", newOrder("O1", listA(3)...))
+		n.Deliver("order.shipped", &event.OrderShipped{Order: "O1", Document: "S1", Lines: listA(2)})
+		n.Now += state.Second
+		n.Deliver("shipment.voided", &event.ShipmentVoided{Order: "O1", Document: "S1"})
+		n.Now += state.Second
+		n.Deliver("order.shipped", &event.OrderShipped{Order: "O1", Document: second, Lines: listA(1)})
+		n.Settle()
+		n.verify(t, 1)
+		if l := n.line(t, "O1", 1); l.Shipped != 1 || l.Reserved() != 2 || len(n.Dead) > 0 {
+			t.Errorf("%s: line %+v, dead letters %v; want one unit shipped and two reserved", second, l, n.Dead)
+		}
 	}
 }
 

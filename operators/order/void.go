@@ -228,7 +228,7 @@ func (vd *voider) mayHaveOtherShipments(document string) bool {
 	if vd.level >= feature.Parcels {
 		unbooked = vd.documentLog.Parking.ListParkedShipments(vd.c)
 	}
-	at := vd.documentLog.LatestDocument(vd.c, intake.KindShipped, document)
+	at := vd.documentLog.LatestDocumentExcept(vd.c, intake.KindShipped, document, unbooked)
 	own := intake.DocumentRow(intake.KindShipped, document)
 	others := vd.c.LogTime() > vd.head.Placed+intake.DocumentLifetime
 	vd.documents.Scan(vd.c, intake.DocumentRow(intake.KindShipped, ""), func(row string, d *intake.Document) bool {

@@ -2,6 +2,7 @@ package intake
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"anabranch.dev/internal/lib/feature"
@@ -127,6 +128,18 @@ func (dl *DocumentLog) LatestDocument(c operators.Context, kind, number string) 
 	for _, d := range dl.ListDocuments(c, kind, number) {
 		latest = max(latest, d.Time)
 	}
+	return latest
+}
+
+// LatestDocumentExcept is [DocumentLog.LatestDocument] without the documents in some rows.
+func (dl *DocumentLog) LatestDocumentExcept(c operators.Context, kind, number string, except []string) (latest state.Time) {
+	first := DocumentRow(kind, TrimDocument(number))
+	dl.Rows.Scan(c, first, func(row string, d *Document) bool {
+		if TrimDocument(row) == first && !slices.Contains(except, row) {
+			latest = max(latest, d.Time)
+		}
+		return true
+	})
 	return latest
 }
 
