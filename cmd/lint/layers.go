@@ -13,7 +13,7 @@ type layer struct{ name, uses, packages string }
 var layers = []layer{
 	// The platform runs any topology.
 	{"values", "", "state state/packing internal/lib/feature internal/lib/planted internal/lib/timezone " +
-		"internal/lib/prefetch internal/lib/tracecontext internal/lib/vocabulary"},
+		"internal/lib/prefetch internal/lib/stabletext internal/lib/tracecontext internal/lib/vocabulary"},
 	{"libraries", "values", "internal/lib/... internal/visitgen/..."},
 	{"stores", "libraries", "state/..."},
 	{"operator-api", "values", "operators topology/..."},

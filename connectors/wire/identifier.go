@@ -15,6 +15,7 @@ import (
 
 	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/connectors/wire/internal/notation"
+	"anabranch.dev/internal/lib/stabletext"
 	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators/event"
 )
@@ -78,7 +79,7 @@ func nationalSpellings(e164, region string) (spellings []string) {
 
 // lowerNFC is the lower case of value, composed again: Y̊ has no single character,
 // ẙ has.
-func lowerNFC(value string) string { return norm.NFC.String(strings.ToLower(value)) }
+func lowerNFC(value string) string { return norm.NFC.String(stabletext.ToLower(value)) }
 
 // maxPhoneBytes bounds what is tried as a phone number: the expressions behind
 // it are slow on long text, and no number has more than 15 digits.

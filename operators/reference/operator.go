@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/internal/lib/stabletext"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/rehearsal"
@@ -123,7 +124,7 @@ func ReaderRow(reader string, antenna int64) string {
 }
 
 // BeaconRow is the row of a beacon by its name; see [SignalRow].
-func BeaconRow(beacon string) string { return strings.ToLower(beacon) }
+func BeaconRow(beacon string) string { return stabletext.ToLower(beacon) }
 
 // SignalRow is the row of the beacon that sends a signal.
 func SignalRow(s *event.BeaconSignal) string {

@@ -17,6 +17,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"anabranch.dev/internal/lib/stabletext"
 	"anabranch.dev/operators/identity/matching"
 )
 
@@ -89,7 +90,13 @@ func (h *Hasher) hashParts(parts ...string) [sha256.Size]byte {
 // Normalise keeps only letters and digits, in lower case and without diacritics.
 func Normalise(text string) string {
 	var b strings.Builder
-	for _, r := range norm.NFKD.String(strings.ToLower(text)) {
+	known := strings.Map(func(r rune) rune {
+		if !stabletext.IsAssigned(r) { // stored hashes were made without it
+			return -1
+		}
+		return r
+	}, text)
+	for _, r := range norm.NFKD.String(stabletext.ToLower(known)) {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
 			b.WriteRune(r)
 		}
