@@ -95,6 +95,33 @@ func VisitStructs[T any, P visitablePtr[T]](v Visitor, name string, p *[]T) {
 	v.EndList()
 }
 
+// VisitStructsAt is [VisitStructs] for a pointer to a list, which is nil if the list is empty. Unlike a list, such a
+// field leaves its struct comparable.
+func VisitStructsAt[T any, P visitablePtr[T]](v Visitor, name string, p **[]T) {
+	list := ListAt(*p)
+	n := len(list)
+	VisitStructs[T, P](v, name, &list)
+	if len(list) != n { // other goroutines may be reading an unchanged value
+		*p = PointToList(list)
+	}
+}
+
+// ListAt returns the list that a field of [VisitStructsAt] points to.
+func ListAt[T any](p *[]T) []T {
+	if p == nil {
+		return nil
+	}
+	return *p
+}
+
+// PointToList returns the value of a field of [VisitStructsAt].
+func PointToList[T any](list []T) *[]T {
+	if len(list) == 0 {
+		return nil
+	}
+	return new(list)
+}
+
 // VisitPointers is [VisitStructs] for a list of pointers, none of which is nil.
 func VisitPointers[T any, P visitablePtr[T]](v Visitor, name string, p *[]*T) {
 	if n := v.BeginList(name, len(*p)); n != len(*p) {

@@ -72,11 +72,19 @@ func (e *Encoder) openRecipients(payload state.Visitable) state.Visitable {
 	case *event.ActionOffered:
 		return copyOpened(e, p, func(x *event.ActionOffered) *[]event.Recipient { return &x.Recipients })
 	case *event.CouponGranted:
-		return copyOpened(e, p, func(x *event.CouponGranted) *[]event.Recipient { return &x.Recipients })
+		if p.Recipients != nil {
+			opened := *p
+			opened.Recipients = state.PointToList(e.openList(*p.Recipients))
+			return &opened
+		}
 	case *event.CouponsBundled:
 		return copyOpened(e, p, func(x *event.CouponsBundled) *[]event.Recipient { return &x.Recipients })
 	case *event.SegmentChanged:
-		return copyOpened(e, p, func(x *event.SegmentChanged) *[]event.Recipient { return &x.Recipients })
+		if p.Recipients != nil {
+			opened := *p
+			opened.Recipients = state.PointToList(e.openList(*p.Recipients))
+			return &opened
+		}
 	case *event.CustomerState:
 		return copyOpened(e, p, func(x *event.CustomerState) *[]event.Recipient { return &x.Recipients })
 	}

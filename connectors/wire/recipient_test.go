@@ -71,8 +71,8 @@ func TestOnlyChosenTypesAreDecrypted(t *testing.T) {
 	p, _ := newCouponKeys(t)
 	sealed := []event.Recipient{sealAddress(t, p, beforeCutover)}
 	for _, payload := range []state.Visitable{
-		&event.ActionOffered{Recipients: sealed}, &event.CouponGranted{Recipients: sealed},
-		&event.CouponsBundled{Recipients: sealed}, &event.SegmentChanged{Recipients: sealed},
+		&event.ActionOffered{Recipients: sealed}, &event.CouponGranted{Recipients: &sealed},
+		&event.CouponsBundled{Recipients: sealed}, &event.SegmentChanged{Recipients: &sealed},
 		&event.CustomerState{Recipients: sealed},
 	} {
 		if got := encodeWithTypes(t, p, payload, "email"); !strings.Contains(got, shownAddress) {

@@ -70,6 +70,7 @@ func passToClient(t *testing.T, recordType string, data state.Visitable) client.
 		granted.Code = privacy.CouponCode(granted.Coupon) // as the encoder does
 	}
 	if field := reflect.ValueOf(data).Elem().FieldByName("Recipients"); field.IsValid() {
+		field = reflect.Indirect(field)
 		field.Set(reflect.ValueOf([]event.Recipient{sealAccount(t, privacy, "4711")}))
 		defer field.Set(reflect.ValueOf([]event.Recipient{{Type: "account", Value: "4711"}})) // what the client must get
 	}

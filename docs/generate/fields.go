@@ -43,7 +43,7 @@ func describeRequirement(f *wire.Field) string {
 // describeOutputType returns a field's type, with the ways in which a record may lack its value.
 func describeOutputType(f *wire.Field) string {
 	text := describeType(f)
-	if f.Type.Kind() == reflect.Pointer {
+	if f.Type.Kind() == reflect.Pointer && f.Type.Elem().Kind() != reflect.Slice {
 		text += " or null"
 	}
 	declared, ok := f.Owner.FieldByName(f.GoName)

@@ -113,6 +113,10 @@ func (g *generator) describeField(name, x string, t ast.Expr) (field, error) {
 		}
 		return compound("state.VisitStruct(v, NAME, &X)", "Struct(e, &X)", "", "AddStruct(true, &X)"), nil
 	case *ast.StarExpr:
+		if _, isList := t.X.(*ast.ArrayType); isList {
+			const items = "len(state.ListAt(X)), func(i int) state.Visitable { return &(*X)[i] })"
+			return compound("state.VisitStructsAt(v, NAME, &X)", "Structs(e, "+items, "", "AddStructs("+items), nil
+		}
 		return compound("state.VisitOptional(v, NAME, &X)", "Optional(e, X != nil, X)", "", "AddStruct(X != nil, X)"), nil
 	case *ast.ArrayType:
 		switch types.ExprString(t.Elt) {

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/state"
 )
 
 // maxDistrictCampaigns is how many of a district's campaigns a bundle is chosen from.
@@ -36,6 +37,7 @@ func (tx *txn) continueBundle(q *Queued) *Hold {
 
 // dayOf returns the day of a request in the time zone of the actions policy.
 func (tx *txn) dayOf(r *event.CustomerRequest) int64 {
+	tx.zones.UseLevel(tx.c.Level())
 	day, _ := tx.zones.LocalTime(policy.Actions(tx.c, tx.o.Policies).Actions.Timezone, r.Time)
 	return day
 }
@@ -68,7 +70,7 @@ func (tx *txn) extendBundle(q *Queued, granted bool) {
 		return
 	}
 	tx.head.BundleDay = max(tx.head.BundleDay, tx.dayOf(&q.Request))
-	g := &event.CouponGranted{District: bundle.District, Recipients: q.Request.Recipients}
+	g := &event.CouponGranted{District: bundle.District, Recipients: state.PointToList(q.Request.Recipients)}
 	tx.grantCoupon(h, g)
 	q.Coupons = append(slices.Clip(q.Coupons), event.BundledCoupon{Coupon: g.Coupon, Campaign: h.Campaign, Brand: h.Brand, Medium: bundle.Brands[q.Brand].Medium})
 	q.Brand, q.Tried = q.Brand+1, ""

@@ -141,7 +141,7 @@ func (o *Wallet) handleAnswer(c operators.Context, e *BudgetAnswered) error {
 		o.queue.Set(c, row, first)
 	case reason == "":
 		tx.grantCoupon(h, &event.CouponGranted{Channel: r.Claim.Channel, Location: r.Claim.Location, District: r.Claim.District,
-			Claim: &event.EventRef{Source: r.Source, ID: r.ID}, Recipients: r.Recipients})
+			Claim: &event.EventRef{Source: r.Source, ID: r.ID}, Recipients: state.PointToList(r.Recipients)})
 		o.queue.Delete(c, row)
 	default:
 		tx.refuseClaim(r, reason)

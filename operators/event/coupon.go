@@ -122,7 +122,7 @@ type CouponGranted struct {
 	Claim      *EventRef  `v:"claim"`       // the `coupon.claimed` event that requested the coupon; null in a coupon set
 
 	// The customer's own identifiers; see docs/reference/features/recipients.md.
-	Recipients []Recipient `v:"recipients" since:"feature.Recipients" rare:"true"`
+	Recipients *[]Recipient `v:"recipients" since:"feature.Recipients" rare:"true"`
 }
 
 // CouponRefused ("coupon.refused") reports that a coupon claim was rejected.

@@ -44,7 +44,7 @@ type SegmentChanged struct {
 	Policy PolicyRef `v:"policy"` // the policy version that was used
 
 	// The customer's own identifiers; see docs/reference/features/recipients.md.
-	Recipients []Recipient `v:"recipients" since:"feature.Recipients" rare:"true"`
+	Recipients *[]Recipient `v:"recipients" since:"feature.Recipients" rare:"true"`
 }
 
 // Reasons of a [SegmentChanged].

@@ -1586,21 +1586,21 @@ func (x *CouponGranted) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).String(x.Coupon).String(x.Code).String(x.Customer).String(x.Campaign).String(x.Brand).String(x.Channel).String(x.Location).
 			String(x.District).Int(int64(x.ValidUntil)).Optional(e, x.Claim != nil, x.Claim))
-		if e.Level() >= feature.Recipients && (len(x.Recipients) > 0) {
-			e.End(e.Fields(1).Structs(e, len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] }))
+		if e.Level() >= feature.Recipients && (x.Recipients != nil) {
+			e.End(e.Fields(1).Structs(e, len(state.ListAt(x.Recipients)), func(i int) state.Visitable { return &(*x.Recipients)[i] }))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).String(&x.Coupon).String(&x.Code).String(&x.Customer).String(&x.Campaign).String(&x.Brand).String(&x.Channel).String(&x.Location).
 			String(&x.District).Int((*int64)(&x.ValidUntil))
 		state.VisitOptional(v, "claim", &x.Claim)
 		if d.Level() >= feature.Recipients && d.VisitsRare(false) {
-			state.VisitStructs(v, "recipients", &x.Recipients)
+			state.VisitStructsAt(v, "recipients", &x.Recipients)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(54+len(x.Coupon)+len(x.Code)+len(x.Customer)+len(x.Campaign)+len(x.Brand)+len(x.Channel)+len(x.Location)+len(x.District)).
 			AddStruct(x.Claim != nil, x.Claim)
-		if b.Level() >= feature.Recipients && (len(x.Recipients) > 0) {
-			b.Add(5).AddStructs(len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] })
+		if b.Level() >= feature.Recipients && (x.Recipients != nil) {
+			b.Add(5).AddStructs(len(state.ListAt(x.Recipients)), func(i int) state.Visitable { return &(*x.Recipients)[i] })
 		}
 	} else {
 		v.String("coupon", &x.Coupon)
@@ -1613,8 +1613,8 @@ func (x *CouponGranted) Visit(v state.Visitor) {
 		v.String("district", &x.District)
 		v.Time("valid_until", &x.ValidUntil)
 		state.VisitOptional(v, "claim", &x.Claim)
-		if v.Level() >= feature.Recipients && state.VisitsRare(v, len(x.Recipients) > 0) {
-			state.VisitStructs(v, "recipients", &x.Recipients)
+		if v.Level() >= feature.Recipients && state.VisitsRare(v, x.Recipients != nil) {
+			state.VisitStructsAt(v, "recipients", &x.Recipients)
 		}
 	}
 }
@@ -7919,27 +7919,27 @@ func (x *Segment) Visit(v state.Visitor) {
 func (x *SegmentChanged) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Customer).String(x.Segment).String(x.Reason).Struct(e, &x.Policy))
-		if e.Level() >= feature.Recipients && (len(x.Recipients) > 0) {
-			e.End(e.Fields(1).Structs(e, len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] }))
+		if e.Level() >= feature.Recipients && (x.Recipients != nil) {
+			e.End(e.Fields(1).Structs(e, len(state.ListAt(x.Recipients)), func(i int) state.Visitable { return &(*x.Recipients)[i] }))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Customer).String(&x.Segment).String(&x.Reason)
 		state.VisitStruct(v, "policy", &x.Policy)
 		if d.Level() >= feature.Recipients && d.VisitsRare(false) {
-			state.VisitStructs(v, "recipients", &x.Recipients)
+			state.VisitStructsAt(v, "recipients", &x.Recipients)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(20+len(x.Customer)+len(x.Segment)+len(x.Reason)).AddStruct(true, &x.Policy)
-		if b.Level() >= feature.Recipients && (len(x.Recipients) > 0) {
-			b.Add(5).AddStructs(len(x.Recipients), func(i int) state.Visitable { return &x.Recipients[i] })
+		if b.Level() >= feature.Recipients && (x.Recipients != nil) {
+			b.Add(5).AddStructs(len(state.ListAt(x.Recipients)), func(i int) state.Visitable { return &(*x.Recipients)[i] })
 		}
 	} else {
 		v.String("customer", &x.Customer)
 		v.String("segment", &x.Segment)
 		v.String("reason", &x.Reason)
 		state.VisitStruct(v, "policy", &x.Policy)
-		if v.Level() >= feature.Recipients && state.VisitsRare(v, len(x.Recipients) > 0) {
-			state.VisitStructs(v, "recipients", &x.Recipients)
+		if v.Level() >= feature.Recipients && state.VisitsRare(v, x.Recipients != nil) {
+			state.VisitStructsAt(v, "recipients", &x.Recipients)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/state"
 )
 
 // Memberships publishes who enters and leaves live segments. Its key is a customer id.
@@ -54,7 +55,8 @@ func (o *Memberships) publishChanges(c operators.Context, e *Segmented) error {
 		for _, name := range names {
 			if !slices.Contains(except, name) {
 				out.Emit(c, c.Key(), &event.SegmentChanged{Customer: c.Key(), Segment: name, Reason: e.Reason,
-					Policy: event.PolicyRef{Name: policy.NameSegments, Version: e.Policy}, Recipients: e.Recipients})
+					Policy:     event.PolicyRef{Name: policy.NameSegments, Version: e.Policy},
+					Recipients: state.PointToList(e.Recipients)})
 			}
 		}
 	}
