@@ -151,6 +151,12 @@ func (c *Core) loadParts() {
 
 	router := newRouter(t, c.placement, c.lanes)
 	call := newCall(t, c.watermarks, c.timers, c.decisions, c.conflater, c.erasures, c.broadcasts, router)
+	t.dropScratches = func() {
+		c.queryScratches = nil
+		for _, s := range t.cfg.Plan.Stages {
+			*call.scratches[s.ID] = nil
+		}
+	}
 	invoker := &invoker{call: call, outbox: c.outbox, dedup: dedup, decisions: c.decisions, conflater: c.conflater, broadcasts: c.broadcasts, router: router}
 	dispatcher := &dispatcher{txn: t, outcomes: c.outcomes, dedup: dedup, changeOrder: &changeOrder{t, c.timers}, deadLetters: c.deadLetters,
 		broadcasts: c.broadcasts, router: router, invoker: invoker}

@@ -35,6 +35,8 @@ type txn struct {
 	meter        *work.Meter         // the work of its messages
 	callCount    int                 // operator calls caused by the current message
 	skips        map[uint64][]uint64 // messages to skip, by entry index
+
+	dropScratches func() // empties the memory that stages reuse; nil until the parts are loaded
 }
 
 func newTxn(cfg Config, store state.Store) *txn {
@@ -104,6 +106,9 @@ func (t *txn) advanceLogTime(to state.Time) {
 }
 
 func (t *txn) setWriteLevel(level uint64) {
+	if t.dropScratches != nil && (level < feature.ZoneRules) != (t.level < feature.ZoneRules) {
+		t.dropScratches() // stages cache local times
+	}
 	t.level = uint8(level)
 	// Nobody waits for a pass of a replay, and several groups would have to meet at every time of expiry.
 	t.staggersExpiries = level >= feature.SteppedScans && !t.IsReplay()

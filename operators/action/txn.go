@@ -64,6 +64,7 @@ func (tx *txn) loadRules(o *Operator, r operators.Reader, level uint8) {
 		return
 	}
 	tx.level = level
+	tx.zones.UseLevel(level)
 	tx.policy = policy.Actions(r, o.Policies)
 	tx.actions = tx.policy.Actions
 	if tx.rules == nil || !tx.rules.BuiltFrom(tx.actions) {

@@ -99,6 +99,7 @@ func (o *Operator) beginRead(c operators.Context) *txn {
 		_, deletion := o.Deletions.First(c, "")
 		tx.anyDeleted = deletion != nil
 		tx.pricing = policy.FindBidPricing(c, o.Policies)
+		tx.zones.UseLevel(c.Level())
 	}
 	if sku := c.Key(); sku != tx.sku {
 		tx.rules, tx.sku = o.rulesUnder(c, tx.policy), sku

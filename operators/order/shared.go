@@ -51,6 +51,7 @@ func (sc *sharedCache) refreshShared() {
 		s.creditOn = policy.Credit(sc.r, sc.Policies).Credit.Enabled
 		s.countsSales = policy.CountsSales(sc.r, sc.Policies)
 		s.deadlines.Policy, s.deadlines.Allocation = policy.Deadlines(sc.r, sc.Policies), s.policy.Allocation
+		s.deadlines.UseLevel(operators.LevelOf(sc.r))
 		s.samplesOrders = policy.FindBidPricing(sc.r, sc.Policies) != nil
 		if s.samplesOrders {
 			s.demandMap = sc.DemandMap.Get(sc.r, event.DestinationsKey)

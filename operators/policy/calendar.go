@@ -38,9 +38,9 @@ func FindDefaultZone(r operators.Reader, policies operators.Broadcast[event.Poli
 func (k *Calendar) DateAtLocation(r operators.Reader, locations operators.Broadcast[event.Location],
 	location string, at state.Time) string {
 	if l := locations.Get(r, location); l != nil {
-		return k.formatDate(l.Timezone, at)
+		return k.formatDate(r, l.Timezone, at)
 	}
-	return k.formatDate("", at)
+	return k.formatDate(r, "", at)
 }
 
 // DateAtLocationOrDefault is [Calendar.DateAtLocation], but an empty location uses the default zone. An unknown
@@ -48,7 +48,7 @@ func (k *Calendar) DateAtLocation(r operators.Reader, locations operators.Broadc
 func (k *Calendar) DateAtLocationOrDefault(r operators.Reader, policies operators.Broadcast[event.Policy],
 	locations operators.Broadcast[event.Location], location string, at state.Time) string {
 	if location == "" {
-		return k.formatDate(FindDefaultZone(r, policies), at)
+		return k.formatDate(r, FindDefaultZone(r, policies), at)
 	}
 	return k.DateAtLocation(r, locations, location, at)
 }
@@ -59,6 +59,7 @@ func (k *Calendar) DayInDefaultZone(r operators.Reader, policies operators.Broad
 	changed := k.actions.Update(r)
 	if changed {
 		k.defaultZone = FindDefaultZone(r, policies)
+		k.zones.UseLevel(operators.LevelOf(r))
 	}
 	day, _ := k.zones.LocalTime(k.defaultZone, at)
 	return max(0, day)
@@ -71,6 +72,7 @@ func (k *Calendar) DayOfOrders(c operators.Context, policies operators.Broadcast
 	changed := k.allocation.Update(c)
 	if changed {
 		k.localDays = Allocation(c, policies).Allocation.LocalDays
+		k.zones.UseLevel(c.Level())
 	}
 	if !k.localDays {
 		return at
@@ -84,7 +86,10 @@ func (k *Calendar) DayOfOrders(c operators.Context, policies operators.Broadcast
 }
 
 // formatDate reuses the last date, because most events have the date of the event before.
-func (k *Calendar) formatDate(zone string, at state.Time) string {
+func (k *Calendar) formatDate(r operators.Reader, zone string, at state.Time) string {
+	if zone != "" {
+		k.zones.UseLevel(operators.LevelOf(r))
+	}
 	day, _ := k.zones.LocalTime(zone, at)
 	if day != k.lastDay || k.lastDate == "" {
 		k.lastDay, k.lastDate = day, k.zones.LocalDate(zone, at)

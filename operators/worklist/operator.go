@@ -73,6 +73,7 @@ var undescribed = &event.Location{}
 
 func (o *Operator) beginRead(r operators.Reader, zones *reference.TimeZones) txn {
 	tx := txn{Estimator: NewEstimator(operators.LevelOf(r)), o: o, r: r, policy: policy.Worklists(r, o.Policies).Worklists, location: cmp.Or(o.Locations.Get(r, r.Key()), undescribed), zones: zones}
+	zones.UseLevel(operators.LevelOf(r))
 	tx.today, _ = zones.LocalTime(tx.location.Timezone, r.LogTime())
 	if tx.head, _ = o.heads.Get(r, ""); tx.head.Used.Day != tx.today {
 		tx.head.Used = Usage{Day: tx.today}

@@ -319,4 +319,5 @@ const (
 	TraceStates      = 8 // the trace context of an event includes its `tracestate`
 	UnpausedWalks    = 8 // background scans of customers, products and counted items do not pause during a replay or backlog
 	WholeOrders      = 8 // a later sourcing attempt considers the parcels that the order already has
+	ZoneRules        = 8 // local times follow release 2026c of the IANA time zones, which changes Vancouver, Edmonton, Morocco and Moldova
 )

@@ -47,9 +47,10 @@ func Translate(name string) string {
 // zones and is not safe for concurrent use.
 //
 // Zones come from an embedded copy of Go's IANA data, never from the host, because replicas must
-// agree. A newer copy changes results and needs an upgrade of the whole cluster.
+// agree. A newer copy changes results, so it needs a feature level; see [Zones.UseLevel].
 type Zones struct {
-	known map[string]*zone
+	known    map[string]*zone
+	isLegacy bool
 }
 
 // LocalDate is the calendar day of a time in a zone, as 2026-11-20. An empty zone is UTC, and so is an
@@ -66,7 +67,11 @@ func (z *Zones) lookupZone(name string) *zone {
 	if l, known := z.known[name]; known {
 		return l
 	}
-	l, err := ReadZone(name)
+	read := ReadZone
+	if z.isLegacy {
+		read = readLegacyZone
+	}
+	l, err := read(name)
 	if err != nil {
 		return nil
 	}
@@ -82,7 +87,11 @@ func ReadZone(name string) (*time.Location, error) {
 	if errArchive != nil {
 		return nil, fmt.Errorf("embedded time zones: %w", errArchive)
 	}
-	data, err := fs.ReadFile(archive, name)
+	return readArchivedZone(archive, name)
+}
+
+func readArchivedZone(zones fs.FS, name string) (*time.Location, error) {
+	data, err := fs.ReadFile(zones, name)
 	if err != nil {
 		return nil, fmt.Errorf("time zone %q: %w", name, err)
 	}

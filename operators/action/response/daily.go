@@ -89,5 +89,7 @@ func (o *Learner) findOfferDay(c operators.Context, offered state.Time) string {
 		fixed = DayZone{Zone: policy.FindDefaultZone(c, o.Policies)}
 		o.zones.Set(c, row, fixed)
 	}
-	return operators.Scratch[reference.TimeZones](c).LocalDate(fixed.Zone, offered)
+	zones := operators.Scratch[reference.TimeZones](c)
+	zones.UseLevel(c.Level())
+	return zones.LocalDate(fixed.Zone, offered)
 }

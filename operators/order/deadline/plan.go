@@ -30,6 +30,9 @@ type Planner struct {
 	calendars calendars
 }
 
+// UseLevel selects the time zone rules of a feature level.
+func (p *Planner) UseLevel(level uint8) { p.calendars.zones.UseLevel(level) }
+
 // ListDeadlines returns the open deadlines of a decided order.
 func (p *Planner) ListDeadlines(r operators.Reader, rows *orderrow.Rows) (list []orderrow.Deadline) {
 	if p.Policy == nil || rows.Head.Reserved == 0 {

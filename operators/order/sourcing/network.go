@@ -66,6 +66,7 @@ func (n *Network) Refresh(r operators.Reader, scoresOn bool) {
 	_, lowAcceptance := n.Acceptances.First(r, "")
 	_, lowScore := n.LowScores.First(r, "")
 	n.anyLowAcceptance, n.anyLowScore = lowAcceptance != nil, scoresOn && lowScore != nil
+	n.Zones.UseLevel(operators.LevelOf(r))
 	n.Atlas.Refresh(r)
 
 	if n.Atlas.Edition != edition {

@@ -121,6 +121,7 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 
 // findSale returns the sale of the day that a return names, in either form in which [Sales.storeSale] keeps it, or nil.
 func (o *Sales) findSale(c operators.Reader, zones *reference.TimeZones, zone, date string) (sale *storedSale) {
+	zones.UseLevel(operators.LevelOf(c))
 	isNamed := func(t state.Time) bool { return zones.LocalDate(zone, t) == date }
 	if r := o.receipts.Stored(c, rowReceipt); r != nil && isNamed(r.Time) {
 		sale = (&storedSale{time: r.Time})

@@ -165,6 +165,7 @@ func (w *Writer) packHead(c operators.Context, e *Entry, at state.Time, mayHaveM
 	h.origin, h.channel, h.currency = e.Origin, e.Channel, e.Currency
 	h.from = at - (at%state.Second+state.Second)%state.Second
 	h.zone = w.findZone(c, e.Origin)
+	w.zones.UseLevel(c.Level())
 	h.day, _ = w.zones.LocalTime(h.zone, at)
 	w.head = appendHead(w.head[:0], e, h.day)
 	h.packed = appendText(h.packed[:0], w.head)
