@@ -14,6 +14,11 @@ import (
 // responses. Call it once, after the last route was added.
 func (r *Router) CompleteDocument() {
 	s := r.Schemas
+	// No operation refers to this schema, but released documents have it, and so do the clients generated from them.
+	// huma omits a schema without a reference.
+	r.Document().Extensions = map[string]any{
+		"x-legacy-schemas": []*huma.Schema{s.registry.Schema(reflect.TypeFor[huma.ErrorModel](), true, "")},
+	}
 	for name, schema := range s.registry.Map() {
 		if t := s.findDerivedType(name); t != nil {
 			contract.DescribeFields(schema, t)

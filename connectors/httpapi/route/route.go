@@ -82,8 +82,7 @@ func (r *Router) newOperation(route Route) huma.Operation {
 		Parameters:  route.Parameters, DefaultStatus: route.Status,
 		Extensions: map[string]any{RuleExtension: route.Rule}}
 	if route.Request != nil {
-		// huma refuses a body that reaches its limit, so that is one more than what is allowed.
-		op.MaxBodyBytes = r.gate.MaxBodyBytes*cmp.Or(route.BodyFactor, 1) + 1
+		op.MaxBodyBytes = r.gate.MaxBodyBytes * cmp.Or(route.BodyFactor, 1)
 		op.BodyReadTimeout, op.SkipValidateBody = r.gate.Timeout, true
 	}
 	if route.Streams {

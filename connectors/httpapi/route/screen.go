@@ -35,9 +35,9 @@ func (r *Router) screenBody(ctx huma.Context, next func(huma.Context)) {
 	if op.BodyReadTimeout > 0 {
 		_ = ctx.SetReadDeadline(time.Now().Add(op.BodyReadTimeout)) // fails only without a connection to wait for
 	}
-	body, err := io.ReadAll(io.LimitReader(request, op.MaxBodyBytes))
+	body, err := io.ReadAll(io.LimitReader(request, op.MaxBodyBytes+1))
 	request.buffered = &bufferedBody{bytes.NewReader(body), err}
-	isComplete := err == nil && int64(len(body)) < op.MaxBodyBytes
+	isComplete := err == nil && int64(len(body)) <= op.MaxBodyBytes
 	if !isComplete || len(body) <= maxUnscreenedBytes || !json.Valid(body) {
 		next(ctx) // huma rejects an incomplete or malformed body before it validates
 		return

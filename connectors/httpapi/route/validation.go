@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/validation"
 
 	"anabranch.dev/connectors/httpapi/problem"
 )
@@ -25,10 +26,12 @@ func describeErrors(summary string, errs []*huma.ErrorDetail) string {
 	return strings.Join(parts, "; ")
 }
 
-// describeError quotes no object or array. For an unknown or missing field, huma's value is the whole enclosing
-// object, which may be large and may hold a token.
+// describeError quotes no object, no array and no value of an unknown field. They may be large and may hold a token.
 func describeError(e huma.ErrorDetail) string {
 	e.Location = problem.Truncate(e.Location, problem.MaxQuotedBytes)
+	if e.Message == validation.MsgUnexpectedProperty {
+		return fmt.Sprintf("%s (%s)", e.Message, e.Location)
+	}
 	switch value := e.Value.(type) {
 	case map[string]any, []any:
 		return fmt.Sprintf("%s (%s)", e.Message, e.Location)
