@@ -17,11 +17,11 @@ import (
 var (
 	// countingStages only count or publish, and send nothing to any other.
 	countingStages = []string{ordering.StageTotals, ordering.StageTrade, ordering.StageFulfilment,
-		customers.StageOrders, customers.StageStages, customers.StageDirectory}
+		customers.StageOrders, customers.StageStages}
 	// advisingStages ask or tell other stages, but change no order and no action.
 	advisingStages = []string{
 		customers.StageCalibration, proposals.StageProposal, proposals.StageCategory, proposals.StageTrend,
-		proposals.StageCatchment, proposals.StageWorklist, ordering.StageStatistics,
+		proposals.StageCatchment, proposals.StageWorklist, ordering.StageStatistics, customers.StageDirectory,
 	}
 	// actionStages read stock, but change no order.
 	actionStages = []string{customers.StageAction, customers.StageAlert, customers.StagePropensity,
