@@ -103,6 +103,9 @@ func TestOutputExamples(t *testing.T) {
 			v.Coupons = make([]event.BundledCoupon, 1)
 		case *event.CustomerMerged:
 			v.Link = &event.LinkEvidence{}
+		case *event.FulfilmentOrder:
+			v.Lines, v.Deadlines = make([]event.FulfilmentLine, 1), make([]event.FulfilmentDeadline, 1)
+			v.Destination = &event.Destination{}
 		case *event.CustomerState:
 			v.Consents = make([]event.ConsentChoice, 1)
 		case *event.CustomerSplit:

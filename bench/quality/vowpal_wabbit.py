@@ -1,6 +1,6 @@
 """Runs Vowpal Wabbit's contextual bandit on an audience of the benchmark of offers, and prints its gain.
 
-    go run ./bench/quality -offers -export -part usual -seed 101 | python3 bench/quality/vowpal_wabbit.py [OPTION...]
+    go run ./bench/quality -offers -export -part usual -seed 101 | python3.14 bench/quality/vowpal_wabbit.py [OPTION...]
 
 The options are Vowpal Wabbit's, and are added to those in BANDIT. requirements.txt pins the version.
 """

@@ -67,7 +67,7 @@ func TestLinksNoPartOfTheServer(t *testing.T) {
 		t.Fatal(err)
 	}
 	modules := slices.Compact(slices.Sorted(strings.FieldsSeq(string(out))))
-	want := []string{"anabranch.dev", "github.com/cespare/xxhash/v2", "github.com/klauspost/cpuid/v2", "github.com/zeebo/xxh3"}
+	want := []string{"anabranch.dev", "github.com/cespare/xxhash/v2", "github.com/zeebo/xxh3", "golang.org/x/sys"}
 	if !slices.Equal(modules, want) {
 		t.Errorf("the client links the modules %v; want only %v", modules, want)
 	}

@@ -191,9 +191,17 @@ func (l *list) addType(name string, typ types.Type) {
 func formatTypeParams(params *types.TypeParamList) string {
 	var text strings.Builder
 	for param := range params.TypeParams() {
-		text.WriteString(", " + formatType(param) + " " + formatType(param.Constraint().Underlying()))
+		text.WriteString(", " + formatType(param) + " " + formatConstraint(param))
 	}
 	return text.String()
+}
+
+// formatConstraint spells the empty interface as the lists do, whichever spelling package types prefers.
+func formatConstraint(param *types.TypeParam) string {
+	if text := formatType(param.Constraint().Underlying()); text != "interface{}" {
+		return text
+	}
+	return "any"
 }
 
 func formatType(typ types.Type) string {

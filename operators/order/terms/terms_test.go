@@ -15,7 +15,7 @@ var instructions = []string{"_", "Order", "Edit", "Reopen"}
 // innerTags classify the fields of a term that do not count as the term itself does.
 var innerTags = map[string]string{
 	"Lines.Line": "unhashed", "Lines.Decimals": "unhashed", "Lines.UnitPrice": "content",
-	"Customer.Authenticated": "ignored", "Customer.Brand": "ignored",
+	"Customer.Authenticated": "ignored", "Customer.Brand": "ignored", "Customer.Sealed": "ignored",
 }
 
 // notices says which functions tell two orders apart.

@@ -26,7 +26,7 @@ func TestDecodePayload(t *testing.T) {
 		letter    operators.DeadLetter
 		isDecoded bool
 	}{
-		"skipped between groups": {operators.DeadLetter{Stage: "lane", Port: uint64(in.ID), Payload: stored}, true},
+		"skipped between groups": {operators.DeadLetter{Stage: "lane", Port: uint64(in.ID), Payload: stored}, false},
 		"refused request":        {operators.DeadLetter{Stage: in.Stage, Type: in.Name, Payload: stored}, true},
 		"before the first stage": {operators.DeadLetter{Stage: "source", Type: "added", Payload: stored}, true},
 		"unknown type":           {operators.DeadLetter{Stage: "source", Type: "other", Payload: stored}, false},
