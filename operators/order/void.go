@@ -124,7 +124,8 @@ func (vd *voider) applyVoid(p *intake.Parked) (err error) {
 	vd.reporter.noteShippers(shipped, -1)
 	if shared := vd.shared.load(); shared.countsSales {
 		vd.reporter.counter.CountShipment(vd.c, p.Time, shipped, fees, -1)
-		left := cmp.Or(vd.documentLog.LatestDocument(vd.c, intake.KindShipped, p.Document), p.Time)
+		booked := vd.documentLog.LatestDocumentExcept(vd.c, intake.KindShipped, p.Document, vd.listUnbookedShipments())
+		left := cmp.Or(booked, p.Time)
 		vd.reporter.counter.VoidPromise(vd.c, shared.policy.Allocation, p.Document, left, shipped)
 	}
 	unshipped.Documents = -1
@@ -221,13 +222,17 @@ func meansGoods(p *intake.Parked, lines []orderrow.Line, given []event.Line, goo
 // No limit: the shipments of an order with more attempts enter its history, where a void finds them.
 const maxInferredAttempts = 64
 
-// mayHaveOtherShipments reports whether the order's shipped units may include those of another shipment. Shipments
-// that wait behind the void are not booked yet, so they don't count.
-func (vd *voider) mayHaveOtherShipments(document string) bool {
-	var unbooked []string
-	if vd.level >= feature.Parcels {
-		unbooked = vd.documentLog.Parking.ListParkedShipments(vd.c)
+// listUnbookedShipments returns the document rows of the shipments that wait behind the void, which must ignore them.
+func (vd *voider) listUnbookedShipments() []string {
+	if vd.level < feature.Parcels {
+		return nil
 	}
+	return vd.documentLog.Parking.ListParkedShipments(vd.c)
+}
+
+// mayHaveOtherShipments reports whether the order's shipped units may include those of another shipment.
+func (vd *voider) mayHaveOtherShipments(document string) bool {
+	unbooked := vd.listUnbookedShipments()
 	at := vd.documentLog.LatestDocumentExcept(vd.c, intake.KindShipped, document, unbooked)
 	own := intake.DocumentRow(intake.KindShipped, document)
 	others := vd.c.LogTime() > vd.head.Placed+intake.DocumentLifetime

@@ -133,6 +133,9 @@ func (dl *DocumentLog) LatestDocument(c operators.Context, kind, number string) 
 
 // LatestDocumentExcept is [DocumentLog.LatestDocument] without the documents in some rows.
 func (dl *DocumentLog) LatestDocumentExcept(c operators.Context, kind, number string, except []string) (latest state.Time) {
+	if len(except) == 0 {
+		return dl.LatestDocument(c, kind, number)
+	}
 	first := DocumentRow(kind, TrimDocument(number))
 	dl.Rows.Scan(c, first, func(row string, d *Document) bool {
 		if TrimDocument(row) == first && !slices.Contains(except, row) {
