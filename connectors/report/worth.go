@@ -59,6 +59,7 @@ func beginWorth(s *scan, r operators.Reader) (readKey, error) {
 
 	t := &worthTally{currency: policy.Value(r, s.findPolicies()).Value.Currency, rows: map[string][]*row{}}
 	var zones reference.TimeZones
+	zones.UseLevel(operators.LevelOf(r))
 	for day := last; day >= 0 && reference.FormatDay(day) >= s.From; day-- {
 		f := fact{byDay: reference.FormatDay(day)}
 		s.deriveDimensions(&f)

@@ -45,6 +45,7 @@ func (o *reader) listDeadlines(r operators.Reader) []orderrow.Deadline {
 func (o *reader) planDeadlines(r operators.Reader, rows *orderrow.Rows) []orderrow.Deadline {
 	planner := o.deadlines
 	planner.Policy, planner.Allocation = policy.Deadlines(r, o.Policies), policy.Allocation(r, o.Policies).Allocation
+	planner.UseLevel(operators.LevelOf(r))
 	return planner.ListDeadlines(r, rows)
 }
 
