@@ -29,7 +29,7 @@ func describeErrors(summary string, errs []*huma.ErrorDetail) string {
 // describeError quotes no object, no array and no value of an unknown field. They may be large and may hold a token.
 func describeError(e huma.ErrorDetail) string {
 	e.Location = problem.Truncate(e.Location, problem.MaxQuotedBytes)
-	if e.Message == validation.MsgUnexpectedProperty {
+	if e.Message == validation.MsgUnexpectedProperty || e.Value == nil && e.Location != "" { // huma omits large values
 		return fmt.Sprintf("%s (%s)", e.Message, e.Location)
 	}
 	switch value := e.Value.(type) {
