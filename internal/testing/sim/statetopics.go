@@ -85,10 +85,12 @@ func scheduleStateFault(w *world) {
 		if w.healed != 0 {
 			return
 		}
-		switch t := w.stateTopics[w.rng.IntN(len(w.stateTopics))]; w.rng.IntN(8) {
-		case 0:
+		// After the last restore, another reason to republish would hide whether the restore has caused one.
+		mayRepublish := w.cfg.Restores == 0 || w.archive.isRestoring()
+		switch t, n := w.stateTopics[w.rng.IntN(len(w.stateTopics))], w.rng.IntN(8); {
+		case n == 0 && mayRepublish:
 			recreateStateTopic(w, t)
-		case 1:
+		case n == 1 && mayRepublish:
 			requestRepublish(w, t)
 		default:
 			w.countPath("state topic compacted")

@@ -82,7 +82,7 @@ func Run(cfg Config, workload Workload, checkers ...Checker) (report *Report, er
 		s := heap.Pop(&w.queue).(step)
 		w.now = s.at
 		s.fn()
-		if w.steps++; w.steps > maxSteps*cfg.Spacing {
+		if w.steps++; w.steps > cfg.limitSteps() {
 			w.failf("V13: %d steps and no end: %s", w.steps, w.pendingWork())
 		}
 	}
@@ -102,6 +102,14 @@ const epoch = state.Time(1_795_251_600_000_000) // 2026-11-21T09:00:00Z
 
 // maxSteps ends a livelocked run.
 const maxSteps = 300_000
+
+// limitSteps allows more steps for republishes, because each leader also polls and walks every state topic.
+func (c Config) limitSteps() int {
+	if c.Republishes {
+		return 2 * maxSteps * c.Spacing
+	}
+	return maxSteps * c.Spacing
+}
 
 // deadline is how long after healing everything must be done.
 const deadline = 3 * state.Minute

@@ -10,12 +10,11 @@ import (
 )
 
 func TestPlantedBugsOfStateTopics(t *testing.T) {
-	likely := map[string]uint64{}
 	for _, bug := range planted.StateTopicBugs {
 		t.Run(bug, func(t *testing.T) {
 			planted.Plant(bug)
 			defer planted.Plant("")
-			for _, seed := range planted.ListSeeds(60, likely[bug]) {
+			for _, seed := range planted.ListSeeds(60, 1) {
 				if _, err := runDownstream(seed); err != nil {
 					first, _, _ := strings.Cut(err.Error(), "\n")
 					t.Logf("seed %d: %s", seed, first)
