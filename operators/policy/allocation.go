@@ -124,6 +124,9 @@ type Rules struct {
 
 	source []event.AllocationRule
 	uses   []bool
+
+	// ForbidsByOrder says that two orders for an SKU may be forbidden different locations.
+	ForbidsByOrder bool
 }
 
 // Rule is one compiled rule.
@@ -150,6 +153,7 @@ func (c *Compiler) CompileRules(list []event.AllocationRule) (*Rules, error) {
 			one.when = e
 			for n := range allocationVariables {
 				r.uses[n] = r.uses[n] || e.UsesVariable(n)
+				r.ForbidsByOrder = r.ForbidsByOrder || one.Forbid && differsByOrder(n) && e.UsesVariable(n)
 				offer = offer || n >= PlacePool && n <= LineCategory && e.UsesVariable(n)
 			}
 		}
@@ -160,6 +164,11 @@ func (c *Compiler) CompileRules(list []event.AllocationRule) (*Rules, error) {
 		}
 	}
 	return r, nil
+}
+
+// differsByOrder reports whether a variable can differ between two orders for the same SKU at the same location.
+func differsByOrder(variable int) bool {
+	return variable < PlaceLocation || variable == PlaceMetres || variable == LineQuantity
 }
 
 // BuiltFrom reports whether r was made of p.

@@ -2,13 +2,17 @@ package sourcing
 
 import "strings"
 
-// IsConfined reports whether other locations have an SKU, but the order may use only one location for it.
+// IsConfined reports whether other locations have an SKU, but the order may use only one location for it. A rule that
+// forbids the same locations for every order does not count, because it gives no order a reason to go before another.
 func (m *Market) IsConfined(s *SKU) bool {
 	usable, isAnyBarred := -1, false
+	rulesDiffer := len(m.Policy.Pools) > 0 || len(m.Policy.Franchises) > 0 || m.Rules != nil && m.Rules.ForbidsByOrder
 	for i := range s.Offers {
 		f := &s.Offers[i]
 		switch {
 		case potentialATP(f.At) <= 0:
+		case strings.HasPrefix(f.Why, RulePrefix):
+			isAnyBarred = isAnyBarred || rulesDiffer
 		case isLastingExclusion(f.Why):
 			isAnyBarred = true
 		case usable >= 0 && usable != f.Place:
@@ -27,5 +31,5 @@ func isLastingExclusion(why string) bool {
 	case whyRejected, whyOtherGroup, WhyLate, whyNoService:
 		return true
 	}
-	return strings.HasPrefix(why, RulePrefix)
+	return false
 }
