@@ -61,7 +61,7 @@ func (o *Order) bindParts(a *Allocation) {
 	o.reporter = reporter{call: c, Demand: a.Demand, Stated: a.Stated, PlaceObserved: a.PlaceObserved,
 		shippers: a.shippers, Sampled: a.Sampled, buyerKeys: a.buyerKeys, deliveries: a.deliveries,
 		decisions: a.decisions,
-		counter: counting.Counter{Rows: &o.rows, Deliveries: a.deliveries, Verdicts: a.verdicts,
+		counter: counting.Counter{Shared: &o.shared, Rows: &o.rows, Deliveries: a.deliveries, Verdicts: a.verdicts,
 			Delays: a.delays, Lapses: a.lapses,
 			Writer: journal.Writer{Ports: a.returnBooker.Reports}}}
 	o.releaser = releaser{call: c, Unreserved: a.Unreserved, ReleaseStock: a.ReleaseStock,

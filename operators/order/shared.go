@@ -12,6 +12,7 @@ import (
 // sharedData is what orders read of the broadcast tables, looked up once per version of them.
 type sharedData struct {
 	version        operators.BroadcastVersion
+	refreshes      uint64
 	policy, shadow *event.Policy // the shadow may be nil
 	scoresOn       bool
 	creditOn       bool
@@ -42,10 +43,14 @@ func (sc *sharedCache) load() *sharedData {
 	return &sc.data
 }
 
+// CountRefreshes says how often the data has been looked up anew.
+func (sc *sharedCache) CountRefreshes() uint64 { return sc.load().refreshes }
+
 func (sc *sharedCache) refreshShared() {
 	changed := sc.data.version.Update(sc.r)
 	if changed {
 		s := &sc.data
+		s.refreshes++
 		s.policy, s.shadow = policy.Allocation(sc.r, sc.Policies), policy.AllocationShadow(sc.r, sc.Policies)
 		s.scoresOn = policy.Scores(sc.r, sc.Policies).Scores.Enabled
 		s.creditOn = policy.Credit(sc.r, sc.Policies).Credit.Enabled

@@ -14,11 +14,12 @@ func (k *Counter) FindArea(c operators.Context) journal.Area {
 	if kept := h.ReadExtras().SalesArea; kept != 0 {
 		return journal.Area(kept - 1)
 	}
-	if h.Destination == nil || c.Level() < feature.BrokenPromises {
+	if h.Destination == nil {
 		return 0
 	}
-	if k.locationsSeen.Update(c, k.Writer.Locations.ReadPort) {
-		k.findTiers(c)
+	if refreshes := k.Shared.CountRefreshes(); refreshes != k.refreshes {
+		k.refreshes = refreshes
+		k.refreshTiers(c)
 	}
 	if !k.hasTiers {
 		return 0
@@ -26,7 +27,14 @@ func (k *Counter) FindArea(c operators.Context) journal.Area {
 	return journal.NewArea(h.Destination.Lat, h.Destination.Lon)
 }
 
-func (k *Counter) findTiers(c operators.Context) {
+func (k *Counter) refreshTiers(c operators.Context) {
+	if c.Level() < feature.BrokenPromises {
+		k.hasTiers, k.locationsSeen = false, operators.TableVersion{}
+		return
+	}
+	if !k.locationsSeen.Update(c, k.Writer.Locations.ReadPort) {
+		return
+	}
 	k.hasTiers = false
 	k.Writer.Locations.Scan(c, "", func(_ string, l *event.Location) bool {
 		k.hasTiers = l.Tier != 0 && (l.Lat != 0 || l.Lon != 0)

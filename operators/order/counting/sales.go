@@ -30,6 +30,11 @@ type Counter struct {
 	lines []journal.Line // of that entry
 	lost  []int64        // the order's lines whose promise a decision breaks
 
+	// Shared counts from 1 how often the feature level or a broadcast table has changed. Each order has asked that
+	// already, which is cheaper than asking again.
+	Shared interface{ CountRefreshes() uint64 }
+
+	refreshes     uint64 // when hasTiers was last checked
 	locationsSeen operators.TableVersion
 	hasTiers      bool // some location has a city tier and coordinates
 }
