@@ -7,6 +7,10 @@ import "strings"
 func (m *Market) IsConfined(s *SKU) bool {
 	usable, isAnyBarred := -1, false
 	rulesDiffer := len(m.Policy.Pools) > 0 || len(m.Policy.Franchises) > 0 || m.Rules != nil && m.Rules.ForbidsByOrder
+	isPlain := !m.MayBeRejected && m.Earlier == nil && m.LocationGroup == "" && m.PromisedBy == 0 && !m.assessor.dated
+	if isPlain && !rulesDiffer { // no exclusion can be lasting
+		return false
+	}
 	for i := range s.Offers {
 		f := &s.Offers[i]
 		switch {
