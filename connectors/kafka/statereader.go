@@ -59,9 +59,14 @@ func (r *stateReader) CreateTopic(ctx context.Context, topic string) error {
 	return r.PrepareOutput(ctx, r.cfg.Outputs[i])
 }
 
+// stateFetchBytes is small, so that decoding a response delays no decision.
+const stateFetchBytes = 128 << 10
+
 // ReadTopic implements [connectors.StateReader].
 func (r *stateReader) ReadTopic(ctx context.Context, topic string, visit func(key, value []byte)) error {
-	err := ReadSince(ctx, r.cfg, []string{topic}, 0, func(id connectors.PartitionID, record *connectors.RawRecord) error {
+	cfg := r.cfg
+	cfg.FetchBytes = min(cfg.FetchBytes, stateFetchBytes)
+	err := ReadSince(ctx, cfg, []string{topic}, 0, func(id connectors.PartitionID, record *connectors.RawRecord) error {
 		if record.TooLarge {
 			return fmt.Errorf("partition %d: the batch at offset %d is too large to read", id.Partition, record.Offset)
 		}

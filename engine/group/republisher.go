@@ -43,7 +43,10 @@ const (
 	// republishPause is the least time between two steps. A slow step is followed by a pause of republishShare times
 	// its own duration, so most decisions meet no step.
 	republishPause = 2 * time.Millisecond
-	republishShare = 3
+	republishShare = 5
+	// republishReadRecords is how many records are read between two pauses. At full speed, the reading would take the
+	// CPU time of the node and of the broker from decisions.
+	republishReadRecords = 256
 	// republishWait is how often a step that waits for delivery is tried.
 	republishWait = 50 * time.Millisecond
 	// republishRetry is the pause after a topic could not be created or read.
@@ -190,7 +193,14 @@ func (run *republishRun) proposeStep(ctx context.Context, step *core.Control, ma
 
 func (run *republishRun) readTopic(ctx context.Context, t *topology.StateTopic, machine *leader.Republisher) time.Duration {
 	name := run.cfg.Topics[t.Topic]
-	err := run.kafka.ReadTopic(ctx, name, func(key, value []byte) { machine.AddRecord(string(key), value) })
+	records, resumed := 0, time.Now()
+	err := run.kafka.ReadTopic(ctx, name, func(key, value []byte) {
+		machine.AddRecord(string(key), value)
+		if records++; records%republishReadRecords == 0 {
+			wait.Sleep(ctx, republishPause+republishShare*min(time.Since(resumed), republishWait))
+			resumed = time.Now()
+		}
+	})
 	machine.FinishRead(err == nil)
 	if err == nil || ctx.Err() != nil {
 		return 0
