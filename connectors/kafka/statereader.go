@@ -59,7 +59,7 @@ func (r *stateReader) CreateTopic(ctx context.Context, topic string) error {
 	return r.PrepareOutput(ctx, r.cfg.Outputs[i])
 }
 
-// stateFetchBytes is small, so that decoding a response delays no decision.
+// stateFetchBytes is small, so that decoding a response rarely delays a decision. A response still has a whole batch.
 const stateFetchBytes = 128 << 10
 
 // ReadTopic implements [connectors.StateReader].

@@ -2,8 +2,9 @@ package sourcing
 
 import "strings"
 
-// IsConfined reports whether other locations have an SKU, but the order may use only one location for it. A rule that
-// forbids the same locations for every order does not count, because it gives no order a reason to go before another.
+// IsConfined reports whether other locations have an SKU, but the order may use only one location for it. Exclusions
+// by rules count only if the policy can forbid different locations for different orders. Otherwise the rules confine
+// all orders at the location alike, so no order there could move instead.
 func (m *Market) IsConfined(s *SKU) bool {
 	usable, isAnyBarred := -1, false
 	rulesDiffer := len(m.Policy.Pools) > 0 || len(m.Policy.Franchises) > 0 || m.Rules != nil && m.Rules.ForbidsByOrder
