@@ -105,7 +105,15 @@ func TestFullDisk(t *testing.T) {
 	failed(t, d.Process, "no space left on device")
 
 	fill(t, ballast, 0)
-	failed(t, process.Start(t, "dev", "--http", "127.0.0.1:0", "--no-sample", "--data", data), "no space left on device")
+	// Recovery may free enough space to start, such as a torn write's. The node must then report the full disk.
+	again := process.Start(t, "dev", "--http", "127.0.0.1:0", "--no-sample", "--data", data)
+	if again.AwaitOutput(`^anabranch: |Ctrl-C ends it`) == "anabranch: " {
+		failed(t, again, "no space left on device")
+	} else {
+		again.AwaitOutput(`alarm; code disk_full|^anabranch: .*no space left on device`)
+		again.Kill()
+		<-again.Done()
+	}
 	if err := os.Remove(ballast); err != nil {
 		t.Fatal(err)
 	}
