@@ -50,6 +50,14 @@ func (s *spool) CommittedBounds() (first, last uint64, err error) {
 	return first, last, err
 }
 
+// AwaitCommitted waits until [spool.CommittedBounds] covers the entries that are committed now. The bounds can lag
+// behind a response, because an entry's response is sent before the entry counts as applied.
+func (s *spool) AwaitCommitted(ctx context.Context) error {
+	// Raft's no-op entries are never applied.
+	index := min(s.consensus.CommitIndex(), s.storage.logStore.lastEffective.Load())
+	return s.consensus.applied.waitFor(ctx, index)
+}
+
 // ReadCommitted returns an encoded [core.Entry], or nil for an entry of Raft's own.
 func (s *spool) ReadCommitted(index uint64) ([]byte, error) {
 	var l raft.Log

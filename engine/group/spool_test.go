@@ -1,6 +1,7 @@
 package group
 
 import (
+	"context"
 	"errors"
 	"sync/atomic"
 	"testing"
@@ -36,6 +37,53 @@ func TestSweepWaitsForArchive(t *testing.T) {
 	}
 	if _, err := r.ReadCommitted(1); !errors.Is(err, ErrCompacted) {
 		t.Errorf("ReadCommitted(1) after the sweep = %v; want %v", err, ErrCompacted)
+	}
+	r.mustEnd()
+}
+
+// pausingArchiver stops the apply goroutine in the middle of an entry.
+type pausingArchiver struct {
+	stuckArchiver
+	pausesNext atomic.Bool
+	paused     chan uint64 // receives the entry's index
+	resume     chan struct{}
+}
+
+func (a *pausingArchiver) NoteApplied(_ *core.Entry, out *core.Output) {
+	if a.pausesNext.CompareAndSwap(true, false) {
+		a.paused <- out.Index
+		<-a.resume
+	}
+}
+
+func TestAwaitCommittedCoversEntryBeingApplied(t *testing.T) {
+	cfg := config(t, t.TempDir(), &broker{})
+	archiver := &pausingArchiver{paused: make(chan uint64, 1), resume: make(chan struct{})}
+	cfg.Archiver = archiver
+	r := start(t, cfg)
+	r.add("first", "anna", 1)
+	archiver.pausesNext.Store(true)
+	submitted := make(chan error, 1)
+	go func() {
+		_, err := r.submit("second", "anna", 1)
+		submitted <- err
+	}()
+	index := receive(t, "an entry", archiver.paused)
+
+	cancelled, cancel := context.WithCancel(t.Context())
+	cancel()
+	if err := r.AwaitCommitted(cancelled); !errors.Is(err, context.Canceled) {
+		t.Errorf("AwaitCommitted during entry %d = %v; want it to wait", index, err)
+	}
+	close(archiver.resume)
+	if err := r.AwaitCommitted(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if _, last, err := r.CommittedBounds(); err != nil || last < index {
+		t.Errorf("CommittedBounds ends at %d, %v; want at least %d", last, err, index)
+	}
+	if err := receive(t, "the response", submitted); err != nil {
+		t.Error(err)
 	}
 	r.mustEnd()
 }

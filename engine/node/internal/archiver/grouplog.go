@@ -2,6 +2,7 @@ package archiver
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -74,7 +75,7 @@ func (l *groupLog) shipUntilStopped(ctx context.Context, writer *archive.Writer)
 	}
 	source.group = l.findRunningReplica()
 	if source.group != nil {
-		l.flushLog(ctx, shipper)
+		l.flushLog(ctx, source.group, shipper)
 	}
 }
 
@@ -123,10 +124,14 @@ func (l *groupLog) runStep(ctx context.Context, shipper *archive.Shipper, role a
 	return pause
 }
 
-func (l *groupLog) flushLog(ctx context.Context, shipper *archive.Shipper) {
+func (l *groupLog) flushLog(ctx context.Context, g *group.Group, shipper *archive.Shipper) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushTimeout)
 	defer cancel()
-	if err := shipper.Flush(ctx, time.Now()); err != nil {
+	// A replica that is far behind must leave time to upload the entries that it has applied.
+	applyCtx, cancelApply := context.WithTimeout(ctx, flushTimeout/3)
+	defer cancelApply()
+	applyErr := g.AwaitCommitted(applyCtx)
+	if err := errors.Join(applyErr, shipper.Flush(ctx, time.Now())); err != nil {
 		l.cfg.Log.Warn("the end of the log is not archived yet; "+
 			"another node will archive it, or this node after a restart", "err", err)
 	}
