@@ -197,6 +197,25 @@ func TestDevOnKafka(t *testing.T) {
 	}
 }
 
+func TestDevWithoutSampleEnablesStateTopics(t *testing.T) {
+	d := process.StartDev(t, "--no-sample")
+	var policy struct {
+		Current struct {
+			Outputs struct {
+				FulfilmentOrders bool `json:"fulfilment_orders"`
+				CustomerStates   bool `json:"customer_states"`
+			}
+		}
+	}
+	code, out := d.RunCommand("policy", "get", "outputs", "-o", "json")
+	if err := json.Unmarshal([]byte(out), &policy); err != nil || code != ui.ExitOK {
+		t.Fatalf("policy get outputs = %d: %s", code, out)
+	}
+	if outputs := policy.Current.Outputs; !outputs.FulfilmentOrders || !outputs.CustomerStates {
+		t.Errorf("the outputs policy is %+v; want both topics enabled", outputs)
+	}
+}
+
 // What can't be applied is listed with its reason, and is applied once its
 // cause is mended.
 func TestDevDeadLetters(t *testing.T) {

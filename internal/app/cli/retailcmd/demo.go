@@ -229,7 +229,9 @@ func (c sampleCluster) replaceVersion(ctx context.Context, version int64, p *eve
 func (c sampleCluster) ReadLevel(ctx context.Context) (int, error) {
 	var status connectors.Status
 	err := retryRequest(ctx, func() (err error) {
-		if status, err = c.Node.Status(ctx); err == nil && status.LevelInForce == 0 { // a group has not started yet
+		status, err = c.Node.Status(ctx)
+		// A new cluster's groups start at the first level, and are then raised to the founding level.
+		if err == nil && status.LevelInForce < max(1, node.LevelsOf(c.Node.Node).ReadFounding()) {
 			return connectors.ErrUnavailable
 		}
 		return err
