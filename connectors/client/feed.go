@@ -39,7 +39,7 @@ func (c *Client) OpenFeed(ctx context.Context, types ...string) (*Feed, error) {
 	return &f, nil
 }
 
-// Next waits for the next record. A tombstone has only its ID and Type, because the feed does not carry its key.
+// Next waits for the next record. Unlike on Kafka, a tombstone has all the common fields.
 //
 // The feed does not reconnect, because that would hide a gap. After an error, close it and open another.
 func (f *Feed) Next() (Record, error) {
@@ -47,12 +47,9 @@ func (f *Feed) Next() (Record, error) {
 	if err != nil {
 		return Record{}, fmt.Errorf("read the live feed of %s: %w", f.events.Addr, err)
 	}
-	switch {
-	case e.Type == "lost" && e.ID == "":
+	if e.Type == "lost" && e.ID == "" {
 		r := Record{Type: e.Type, Data: new(Lost), Value: json.RawMessage(e.Data)}
 		return r, r.Decode(r.Data)
-	case e.Data == "":
-		return Record{ID: e.ID, Type: e.Type, Data: new(Tombstone)}, nil
 	}
 	return DecodeRecord(nil, []byte(e.Data))
 }

@@ -57,7 +57,8 @@ func TestDecodeIntoOwnStruct(t *testing.T) {
 func TestFeedReportsGapsAndTombstones(t *testing.T) {
 	node := startNode(t, func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/event-stream")
-		respond(http.StatusOK, "event: lost\ndata: {\"records\":3}\n\nid: d\nevent: stock.level\ndata: \n\n")(w, r)
+		respond(http.StatusOK, "event: lost\ndata: {\"records\":3}\n\n"+
+			"id: d\nevent: customer.deleted\ndata: "+`{"id":"d","type":"customer.deleted","key":"c-1"}`+"\n\n")(w, r)
 	})
 	feed, err := newClient(t, Config{Addresses: []string{node}}).OpenFeed(t.Context())
 	if err != nil {

@@ -29,7 +29,7 @@ type Config struct {
 	// Decoder turns bodies into events, and pseudonymises them.
 	Decoder connectors.Decoder
 	// Encoder turns records of the live feed into JSON.
-	Encoder connectors.Encoder
+	Encoder RecordEncoder
 	// Features add their routes to those that any plan has. Without the features that know its operators,
 	// a plan's events, records, lookups and lists need a token with all rights.
 	Features []Feature

@@ -21,7 +21,7 @@ import (
 //
 // The readers own its goroutine: the first starts it, and the last stops it and waits.
 type feed struct {
-	encoder    connectors.Encoder
+	encoder    RecordEncoder
 	policy     access.Policy
 	readers    int          // guarded by feedHub.mu
 	limited    atomic.Int64 // readers that are limited to locations or brands
@@ -38,6 +38,12 @@ type feed struct {
 	dropped     map[string]uint64                   // of these, overwritten
 	subscribers map[string]map[*feedReader]struct{} // readers by key
 	news        map[string]struct{}                 // keys whose readers are to be woken
+}
+
+// RecordEncoder turns records into the JSON of the live feed.
+type RecordEncoder interface {
+	// Value returns a JSON object for every record. A tombstone's object has only the common fields.
+	Value(r *operators.Record) ([]byte, error)
 }
 
 // Limits of the live feed.
@@ -65,7 +71,7 @@ const (
 // feedHub starts a feed for the first reader and stops it after the last.
 type feedHub struct {
 	cluster connectors.Cluster
-	encoder connectors.Encoder
+	encoder RecordEncoder
 	policy  access.Policy
 
 	mu      sync.Mutex // guards current and its reader count; taken before feed.mu
@@ -232,14 +238,14 @@ func (f *feed) publishRecord(ctx context.Context, watched connectors.Watched) {
 }
 
 func (f *feed) encodeFrame(record *operators.Record) frame {
-	out, err := f.encoder.Encode(record)
+	value, err := f.encoder.Value(record)
 	if err != nil {
 		// The same record stops delivery to Kafka, which the status shows.
 		return lostFrame(1)
 	}
 	var b bytes.Buffer
 	b.WriteString("id: " + record.ID + "\nevent: " + record.Type + "\ndata: ")
-	b.Write(bytes.ReplaceAll(out.Value, []byte("\n"), []byte(" ")))
+	b.Write(bytes.ReplaceAll(value, []byte("\n"), []byte(" ")))
 	b.WriteString("\n\n")
 	return frame{key: record.Type, weight: 1, text: b.Bytes()}
 }

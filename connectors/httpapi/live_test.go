@@ -55,6 +55,25 @@ func TestLive(t *testing.T) {
 }
 
 // Who asks for a type that never goes out hears it, and which there are.
+func TestLiveTombstoneNamesItsKey(t *testing.T) {
+	f := &fake{Watched: make(chan connectors.Watched, 2)}
+	address, _ := serve(t, newHandler(t, f, nil))
+	resp, err := http.Get(address + "/v1/live")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	f.Watched <- connectors.Watched{Record: &operators.Record{Topic: "stock-levels", Type: "stock.level_deleted",
+		ID: "d-1", Key: "mug/harbour/store", Payload: state.Nested{Value: &operators.Tombstone{}}}}
+	f.Watched <- connectors.Watched{Record: record("d-2")}
+	got := readUntil(t, bufio.NewReader(resp.Body), "id: d-2\n")
+	for _, want := range []string{"event: stock.level_deleted\ndata: {", `"key":"mug/harbour/store"`} {
+		if !strings.Contains(got, want) {
+			t.Errorf("feed lacks %q:\n%s", want, got)
+		}
+	}
+}
+
 func TestLiveTypes(t *testing.T) {
 	w := call(t, newHandler(t, &fake{}, nil), "GET", "/v1/live?types=allocation.decided,foo", "")
 	wantProblem(t, w.Code, w.Header(), w.Body.Bytes(), 422, "bad_parameter")

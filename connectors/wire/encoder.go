@@ -121,8 +121,11 @@ var outHeaders = []connectors.Header{
 	5: {Key: headerContentType, Value: []byte("application/json")},
 }
 
-// Value is the record's value, also used for the live feed.
+// Value returns the record's JSON for the live feed. Unlike on Kafka, a tombstone has the common fields.
 func (e *Encoder) Value(r *operators.Record) ([]byte, error) {
+	if r.Payload.Value == nil {
+		return nil, fmt.Errorf("record %s: its payload is not decoded", r.ID)
+	}
 	return e.appendValue(make([]byte, 0, 1024), r), nil
 }
 

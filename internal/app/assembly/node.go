@@ -111,7 +111,7 @@ type Node struct {
 	Plan    *topology.Plan
 	Topics  map[string]string // alias → Kafka's name
 	Decoder connectors.Decoder
-	Encoder connectors.Encoder // for the API, which shows no recipients
+	Encoder *wire.Encoder // for the API, which shows no recipients
 	Metrics *metrics.Registry
 	Archive *archive.Config // nil if there is none
 

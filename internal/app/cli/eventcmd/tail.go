@@ -92,13 +92,6 @@ func (t *tail) printFeed(feed *api.Feed) (broken bool, err error) {
 
 const maxSummaryRunes = 240
 
-// tombstone stands for a record without a value.
-type tombstone struct {
-	ID      string `json:"id"`
-	Type    string `json:"type"`
-	Deleted bool   `json:"deleted"`
-}
-
 func (t *tail) printEvent(e api.FeedEvent) error {
 	if e.Type == "lost" && e.ID == "" {
 		var lost struct{ Records int }
@@ -106,15 +99,6 @@ func (t *tail) printEvent(e api.FeedEvent) error {
 		ui.Printf(t.errs, "%s missed: records arrive faster than this command reads them\n",
 			ui.Plural(lost.Records, "record"))
 		return err
-	}
-	if e.Data == "" { // a tombstone
-		var doc strings.Builder
-		encoder := json.NewEncoder(&doc)
-		encoder.SetEscapeHTML(false) // so that a search for the id finds it
-		if err := encoder.Encode(tombstone{e.ID, e.Type, true}); err != nil {
-			return err
-		}
-		e.Data = strings.TrimSpace(doc.String())
 	}
 	tokens := json.NewDecoder(strings.NewReader(e.Data))
 	tokens.UseNumber()

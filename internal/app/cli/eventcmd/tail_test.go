@@ -26,7 +26,7 @@ func TestTailFormats(t *testing.T) {
 }
 
 func TestTailEscapesControls(t *testing.T) {
-	const feed = "id: d\u202e\nevent: made\ndata: {\"a\u009b\":\"b\u202e\",\"c\":\"👩\u200d👧\"}\n\nid: e&\x7f\nevent: made\ndata: \n\n"
+	const feed = "id: d\u202e\nevent: made\ndata: {\"a\u009b\":\"b\u202e\",\"c\":\"👩\u200d👧\"}\n\nid: e&\x7f\nevent: made\ndata: {\"id\":\"e&\x7f\"}\n\n"
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/event-stream")
 		if _, err := w.Write([]byte(feed)); err != nil {
@@ -36,7 +36,7 @@ func TestTailEscapesControls(t *testing.T) {
 	t.Cleanup(node.Close)
 	for format, want := range map[string]string{
 		"table": `d\u202e  a\u009b="b\u202e" c=` + "👩\u200d👧\n",
-		"json":  `{"a\u009b":"b\u202e","c":"` + "👩\u200d👧\"}\n" + `{"id":"e&\u007f","type":"made","deleted":true}`,
+		"json":  `{"a\u009b":"b\u202e","c":"` + "👩\u200d👧\"}\n" + `{"id":"e&\u007f"}`,
 	} {
 		if code, out, errs := run(t, "tail", "--limit", "2", "-o", format, "--addr", node.URL); code != ui.ExitOK || !strings.Contains(out, want) {
 			t.Errorf("%s = %d: %q%s; want %q", format, code, out, errs, want)
