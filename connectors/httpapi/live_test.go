@@ -54,7 +54,6 @@ func TestLive(t *testing.T) {
 	}
 }
 
-// Who asks for a type that never goes out hears it, and which there are.
 func TestLiveTombstoneNamesItsKey(t *testing.T) {
 	f := &fake{Watched: make(chan connectors.Watched, 2)}
 	address, _ := serve(t, newHandler(t, f, nil))
@@ -74,6 +73,7 @@ func TestLiveTombstoneNamesItsKey(t *testing.T) {
 	}
 }
 
+// Who asks for a type that never goes out hears it, and which there are.
 func TestLiveTypes(t *testing.T) {
 	w := call(t, newHandler(t, &fake{}, nil), "GET", "/v1/live?types=allocation.decided,foo", "")
 	wantProblem(t, w.Code, w.Header(), w.Body.Bytes(), 422, "bad_parameter")
