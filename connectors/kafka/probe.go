@@ -3,6 +3,7 @@ package kafka
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -10,7 +11,10 @@ import (
 
 // A Probe checks which brokers respond to this process. It has its own connections, so that its requests never wait
 // behind a fetch or a transaction. It needs no ACL, and is safe for concurrent use.
-type Probe struct{ client *kgo.Client }
+type Probe struct {
+	client         *kgo.Client
+	acceptsTopicID atomic.Bool // the last broker that responded takes topic ids in a metadata request
+}
 
 // NewProbe prepares a probe. Nothing is dialled before the first call.
 func NewProbe(cfg Config) (*Probe, error) {
@@ -38,20 +42,33 @@ func (p *Probe) ListBrokers(ctx context.Context) ([]int32, error) {
 	return ids, nil
 }
 
-// A ping is larger than an Ethernet packet, so that a link with a wrong MTU counts as broken. Its padding is a tagged
-// field that the protocol does not define, which brokers ignore. The response is small.
+// A ping and its response are larger than an Ethernet packet, so that a link with a wrong MTU in either direction
+// counts as broken.
 const (
+	// The request's padding is a tagged field that the protocol does not define, which brokers ignore.
 	paddingTag   = 9999
 	paddingBytes = 2000
+	// The response has 26 bytes for each unknown topic id in the request. Unlike a name, an unknown id needs no ACL.
+	paddingTopics = 80
+	// topicIDVersion is the first version of the metadata request that takes topic ids (Kafka 3.1).
+	topicIDVersion = 12
 )
 
 // PingBroker sends one request to a broker and waits for the response.
 func (p *Probe) PingBroker(ctx context.Context, id int32) error {
 	request := newBrokersRequest()
 	request.UnknownTags.Set(paddingTag, make([]byte, paddingBytes))
-	if _, err := p.client.Broker(int(id)).Request(ctx, request); err != nil {
+	if p.acceptsTopicID.Load() {
+		request.Topics = make([]kmsg.MetadataRequestTopic, paddingTopics)
+		for i := range request.Topics {
+			request.Topics[i].TopicID = [16]byte{0: 1, 15: byte(i)} // Kafka's ids are random, so no topic has these
+		}
+	}
+	response, err := p.client.Broker(int(id)).Request(ctx, request)
+	if err != nil {
 		return fmt.Errorf("ping broker %d: %w", id, err)
 	}
+	p.acceptsTopicID.Store(response.GetVersion() >= topicIDVersion)
 	return nil
 }
 

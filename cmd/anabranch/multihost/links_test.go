@@ -94,12 +94,23 @@ func tryCut(network *hosts.Network, c *cluster, load *orderLoad, cut cut) {
 // Small requests still pass, so the leader's connections to Kafka stay open.
 func TestWrongMTUTowardsKafka(t *testing.T) {
 	t.Parallel()
+	t.Run("requests", func(t *testing.T) { testWrongMTU(t, false) })
+	t.Run("responses", func(t *testing.T) { testWrongMTU(t, true) })
+}
+
+// testWrongMTU drops the large packets between the leader and Kafka, in one direction.
+func testWrongMTU(t *testing.T, isFromKafka bool) {
+	t.Parallel()
 	runOnHosts(t, func(network *hosts.Network) {
 		c := startCluster(t, network, startBroker(t, network, "kafka"), clusterConfig{groups: 1})
 		load := startLoad(t, c.kafka)
 		prepareFault(c, load, c.nodes)
 		began := time.Now()
-		network.LimitPacketSize(c.nodes[0].host, c.kafka.host, 1000)
+		from, to := c.nodes[0].host, c.kafka.host
+		if isFromKafka {
+			from, to = to, from
+		}
+		network.LimitPacketSize(from, to, 1000)
 		longest := awaitVerdict(load, began, stableTime)
 		t.Logf("longest wait %.2f s; load average %s", longest.Seconds(), readLoadAverage(t))
 		status := describeStatus(c.nodes[1])

@@ -135,15 +135,13 @@ func (n *Network) Silence(h *Host) {
 	n.addRule(dropPriority, "iif %s blackhole", h.device)
 }
 
-// LimitPacketSize discards the larger packets between two hosts. As behind a firewall that blocks ICMP, no host learns
-// the path's MTU.
-func (n *Network) LimitPacketSize(a, b *Host, bytes int) {
+// LimitPacketSize discards the larger packets from one host to another. As behind a firewall that blocks ICMP, no host
+// learns the path's MTU.
+func (n *Network) LimitPacketSize(from, to *Host, bytes int) {
 	n.t.Helper()
 	n.addRule(dropPriority, "iif lo ipproto icmp blackhole")
-	for from, to := range map[*Host]*Host{a: b, b: a} {
-		n.runIP(nil, fmt.Sprintf("route replace %s dev %s mtu lock %d table %d", to.Address, to.device, bytes, mtuTable))
-		n.addRule(dropPriority, "iif %s to %s lookup %d", from.device, to.Address, mtuTable)
-	}
+	n.runIP(nil, fmt.Sprintf("route replace %s dev %s mtu lock %d table %d", to.Address, to.device, bytes, mtuTable))
+	n.addRule(dropPriority, "iif %s to %s lookup %d", from.device, to.Address, mtuTable)
 }
 
 // mtuTable is the routing table of LimitPacketSize. The lower numbers belong to delays.
