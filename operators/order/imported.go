@@ -184,7 +184,9 @@ func (im *importer) listLoneGoods(p *intake.Parked) ([]trade.GoodsLine, error) {
 	if im.level < feature.MinorUnits { // bundles were not taken apart
 		return trade.ListPositiveGoods(lines), nil
 	}
-	return trade.ListLoneGoods(im.c, im.Products, lines, p.Currency)
+	goods, err := trade.ListLoneGoods(im.c, im.Products, lines, p.Currency)
+	trade.DropAmountUnits(im.c, im.Products, goods)
+	return goods, err
 }
 
 func (im *importer) applyPastDocument(p *intake.Parked) error {

@@ -145,6 +145,7 @@ func (rb *returnBooker) returnWithoutOrder(
 	if err != nil {
 		return err
 	}
+	trade.DropAmountUnits(c, rb.Products, goods)
 	return rb.bookReturn(c, p, origin, p.Channel, goods, sold, ifStocked)
 }
 
@@ -160,7 +161,7 @@ func (rb *returnBooker) bookReturn(
 	}
 	rb.documentLog.RecordDocument(c, row, p)
 	m := event.GoodsMoved{Kind: "return", Document: p.Document, Location: p.Location, Pool: p.Pool, Time: p.Time,
-		IsDamaged: isDamaged(c, p), IfStocked: ifStocked}
+		IsDamaged: isDamaged(c, p)}
 	if c.Key() != p.Document {
 		m.Document = c.Key() + "/" + p.Document
 	}
@@ -170,6 +171,7 @@ func (rb *returnBooker) bookReturn(
 		for ; n == 0 || n < len(rest) && rest[0].Bundle != "" && rest[n].Bundle == rest[0].Bundle; n++ {
 			named.Quantity += rest[n].Quantity
 		}
+		m.IfStocked = ifStocked && rest[0].Amount != 0 // a free gift is no voucher
 		m.IsLate = sold != 0 && c.Level() >= feature.LateReturns && trade.IsLate(c, rb.Products, rb.Policies, named.SKU, sold, c.EventTime())
 		trade.EmitMovements(c, rb.MoveGoods, rb.Products, m, rest[:n], epcs.takeEPCs(&named))
 		rest = rest[n:]
@@ -242,6 +244,10 @@ func (rt *orderReturns) bookRefund(p *intake.Parked, lines []orderrow.Line, give
 	if err := checkMatchedWorth(rt.limits(), listed); err != nil {
 		return err
 	}
+	if refund := rt.takeAmounts(p); refund != nil {
+		rt.reportRefund(p, refund, listed, isLive)
+		return nil
+	}
 	deductions, err := rt.listDeductions(p)
 	if err != nil {
 		return err
@@ -250,6 +256,23 @@ func (rt *orderReturns) bookRefund(p *intake.Parked, lines []orderrow.Line, give
 		return rt.bookLegacyRefund(p, lines, given, listed, isLive)
 	}
 	refund := money.TakeBack(rt.level, &rt.rows, lines, given, rt.matcher.pieces, deductions, p.Currency)
+	rt.reportRefund(p, refund, listed, isLive)
+	return nil
+}
+
+// takeAmounts returns nil unless a return only pays an amount back. It lowers the order's credit by that amount.
+func (rt *orderReturns) takeAmounts(p *intake.Parked) []trade.RefundLine {
+	if !trade.HasMinusSign(rt.level, p.Lines) || cmp.Or(p.Currency, rt.head.Currency) != rt.head.Currency {
+		return nil
+	}
+	refund, sum := trade.ListAmountRefunds(rt.level, p.Lines, orderrow.ListSold(&rt.rows))
+	if sum != 0 && rt.head.ReadExtras().Credited {
+		rt.head.EditExtras().Unrefunded -= sum
+	}
+	return refund
+}
+
+func (rt *orderReturns) reportRefund(p *intake.Parked, refund []trade.RefundLine, listed []event.Line, isLive bool) {
 	goods := trade.ListGoods(refund)
 	trade.EmitGoodsTotal(rt.c, rt.totals.TotalsAdded, rt.head.Currency, trade.OutcomeReturned, goods)
 	if isLive {
@@ -257,7 +280,6 @@ func (rt *orderReturns) bookRefund(p *intake.Parked, lines []orderrow.Line, give
 	}
 	rt.returnBooker.countReturn(rt.c, p, rt.reporter.counter.DescribeSale(rt.c), rt.head.Currency, goods)
 	rt.notifier.notifyRefund(p, refund)
-	return nil
 }
 
 // listDeductions returns the lines of a return that [matcher.readSigns] leaves out, since the order has none for them.

@@ -144,6 +144,7 @@ func (o *Sales) countPastSale(
 	}
 	trade.EmitGoodsTotal(c, o.Totals, e.Currency, trade.OutcomeSold, sold)
 	o.reportPastDemand(c, e.Location, sold, 1)
+	trade.DropAmountUnits(c, o.Products, returned)
 	deductReturnedShares(returned, lines, unit)
 	s := event.Statistic{Location: e.Location, Channel: e.Channel, Currency: e.Currency}
 	o.countPastReturn(c, s, e.Location, e.Channel, returned)

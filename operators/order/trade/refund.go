@@ -2,6 +2,7 @@ package trade
 
 import (
 	"slices"
+	"strings"
 
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
@@ -126,8 +127,8 @@ func ReadLoneRefund(level uint8, lines []event.Line) []event.Line {
 // nothing but that receipt's discount, which must not become stock. So it keeps its signs, unless a line has a
 // positive price, or a product has a negative one.
 //
-// From feature.MinorUnits on, a return with only negative prices is a credit note. While its receipt may still be on
-// its way, the receipt's key rejects such a return; see [MayBeDiscounts].
+// From feature.MinorUnits on, such a return is a credit note, unless it has unpriced goods and evident discounts.
+// While its receipt may still be on its way, the receipt's key rejects the credit note; see [MayBeDiscounts].
 func ReadEarlyRefund(c operators.Context, products operators.Broadcast[event.Product], lines []event.Line) []event.Line {
 	showsGoods := func(l event.Line) bool { return l.UnitPrice > 0 || l.UnitPrice < 0 && products.Get(c, l.SKU) != nil }
 	if !HasMinusSign(c.Level(), lines) ||
@@ -138,10 +139,55 @@ func ReadEarlyRefund(c operators.Context, products operators.Broadcast[event.Pro
 }
 
 // MayBeDiscounts reports whether only its receipt can tell if a return is a credit note or reverses discounts. That
-// is so if all its prices are negative, and master data has none of its SKUs.
+// is so if no price is positive, and master data has none of the SKUs with a negative price. But beside unpriced goods,
+// a line is a discount if it has their SKU or the name of an amount.
 func MayBeDiscounts(c operators.Context, products operators.Broadcast[event.Product], lines []event.Line) bool {
-	isClear := func(l event.Line) bool { return l.UnitPrice >= 0 || products.Get(c, l.SKU) != nil }
-	return c.Level() >= feature.MinorUnits && !slices.ContainsFunc(lines, isClear)
+	showsGoods := func(l event.Line) bool { return l.UnitPrice > 0 || l.UnitPrice < 0 && products.Get(c, l.SKU) != nil }
+	if c.Level() < feature.MinorUnits || !HasMinusSign(c.Level(), lines) || slices.ContainsFunc(lines, showsGoods) {
+		return false
+	}
+	unpriced := indexPaidBack(lines)
+	return len(unpriced) == 0 || slices.ContainsFunc(lines, func(l event.Line) bool {
+		_, hasGoods := unpriced[l.SKU]
+		return !hasGoods && !namesNoGoods(l.SKU)
+	})
+}
+
+// namesRefund reports whether an SKU is one of the [amountNames] that do not mean a discount.
+func namesRefund(sku string) bool {
+	return strings.EqualFold(sku, "refund") || strings.EqualFold(sku, "adjustment")
+}
+
+// ListAmountRefunds returns the lines of a return that only pays an amount back, such as a goodwill refund, and their
+// sum. It returns nil for any other return. The sale's goods and discounts stay as they are.
+func ListAmountRefunds(level uint8, lines, sold []event.Line) (refunds []RefundLine, sum state.Decimal) {
+	isOther := func(l event.Line) bool { return l.UnitPrice >= 0 || !namesRefund(l.SKU) }
+	if level < feature.MinorUnits || slices.ContainsFunc(lines, isOther) {
+		return nil, 0
+	}
+	skus, _ := indexSold(sold)
+	for _, l := range lines {
+		if _, isSold := skus[l.SKU]; isSold {
+			return nil, 0
+		}
+		// A line's number is in the id of its fact, so it must be none of the sale's.
+		refund := GoodsLine{Line: -l.Line, SKU: l.SKU, Amount: -event.LineAmount(&l), WithoutStock: true}
+		refunds = append(refunds, RefundLine{GoodsLine: refund})
+		sum += refund.Amount
+	}
+	return refunds, sum
+}
+
+// DropAmountUnits takes the units off the lines of a refund without a known sale that are only an amount.
+func DropAmountUnits(c operators.Context, products operators.Broadcast[event.Product], goods []GoodsLine) {
+	if c.Level() < feature.MinorUnits {
+		return
+	}
+	for i := range goods {
+		if l := &goods[i]; l.Bundle == "" && namesNoGoods(l.SKU) && mayBeVoucher(products.Get(c, l.SKU)) {
+			l.Quantity, l.WithoutStock = 0, true
+		}
+	}
 }
 
 // ReadReceiptRefund is for a receipt with lines whose quantity and price are both negative. Such a line takes a discount
@@ -202,6 +248,11 @@ func CheckDeductions(c operators.Context, products operators.Broadcast[event.Pro
 	for _, l := range lines {
 		if _, isSold := skus[l.SKU]; isSold || l.UnitPrice >= 0 {
 			continue
+		}
+		if c.Level() >= feature.MinorUnits && namesRefund(l.SKU) { // it must not pass for a discount
+			return operators.Rejectf(CodeLineUnknown,
+				"line %d: SKU %q was not sold; to refund an amount, send it in a separate return in the sale's currency",
+				l.Line, l.SKU)
 		}
 		discounts += event.LineAmount(&l)
 		p := products.Get(c, l.SKU)
