@@ -295,6 +295,7 @@ const (
 
 	AlertReturnLate      = "return_late"       // goods came back after their return period
 	AlertReturnsNotTaken = "returns_not_taken" // goods came back at a location that takes no returns
+	AlertReturnUnclear   = "return_unclear"    // the signs on a receipt do not show whether goods came back
 
 	AlertSupplyReduced = "supply_reduced" // a supplier order was cut, and backorders wait for more than is due
 	AlertSupplyDelayed = "supply_delayed" // a supplier order was postponed while backorders wait

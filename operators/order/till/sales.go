@@ -41,6 +41,9 @@ type Sales struct {
 	Statistics    operators.Out[event.StatisticAdded]   `name:"statistic.added" since:"feature.Statistics"`
 	Journal       operators.Out[journal.Batch]          `name:"trade.counted" since:"feature.TradeJournal"`
 
+	// The line's SKU publishes the alert, as it does for a stock review.
+	Alert operators.Out[event.StockAlert] `name:"receipt.alerted" since:"feature.MinorUnits"`
+
 	// For imports.
 	Imported   operators.In[event.SaleImported]    `name:"sale.imported" call:"importSale" key:"findImportedKey(e)" since:"feature.Imports"`
 	PastDemand operators.Out[event.DemandImported] `name:"demand.imported" since:"feature.Imports" shared:"true"`
@@ -132,14 +135,15 @@ func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
 		lines := o.readAsBooked(c, e, before)
 		return cmp.Or(before.checkSameRows(findFirstRow(c, e)), before.repeatError(c.EventTime(), lines))
 	}
+	sent := e
 	if irregular {
 		e = trade.ReadReceiptRefund(c.Level(), e)
 	}
 	resolved, err := event.ResolveLines(c, o.Products, e.Lines, e.Currency)
 	booked, sells, unit := e, true, state.Decimal(0)
 	if irregular || resolved != nil || err != nil { // a void's discount may have been rejected as goods
-		void := trade.ReadVoid(c, o.Products, e)
-		isVoid := void != e
+		void := trade.ReadVoid(c, o.Products, sent)
+		isVoid := void != sent
 		if isVoid {
 			e = void
 			resolved, err = event.ResolveLines(c, o.Products, e.Lines, e.Currency)
@@ -149,6 +153,7 @@ func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
 		}
 		unit = findUnit(c.Level(), e)
 		booked, sells = o.bookMixedLines(c, e, trade.ListResolved(resolved, e.Lines), unit, isVoid)
+		o.alertUnclear(c, sent, e, resolved)
 	} else {
 		o.bookPlainLines(c, e)
 	}
@@ -179,6 +184,14 @@ func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
 		o.storeReceipt(c, e)
 	}
 	return nil
+}
+
+// alertUnclear reports the lines that the till may have meant differently from how they were read.
+func (o *Sales) alertUnclear(c operators.Context, sent, read *event.SaleCompleted, resolved []event.ResolvedLine) {
+	for _, l := range trade.ListUnclear(c, o.Products, sent.Lines, read.Lines, resolved) {
+		o.Alert.Emit(c, l.SKU, &event.StockAlert{Kind: event.AlertReturnUnclear, Location: sent.Location, Pool: sent.Pool,
+			Document: "receipt/" + sent.Receipt, Quantity: max(l.Quantity, -l.Quantity)})
+	}
 }
 
 // bookPlainLines books a receipt that only sells goods from a shelf, as most do.
@@ -216,6 +229,7 @@ func (o *Sales) bookMixedLines(
 		if l.Quantity < 0 {
 			m.Kind, m.Document = "return", "receipt/"+e.Receipt // a return's own number may be the same
 			m.IfStocked = isVoid && o.Products.Get(c, l.SKU) == nil
+			trade.DropAmountUnits(c, o.Products, parts)
 			returned = append(returned, parts...)
 		} else {
 			sold, sells = append(sold, parts...), sells || l.IsSold()

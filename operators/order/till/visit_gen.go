@@ -34,6 +34,8 @@ func (o *Sales) Declare(d *operators.Declaration) {
 	o.Statistics.Since = feature.Statistics
 	o.Journal = operators.Emits[journal.Batch](d, "trade.counted")
 	o.Journal.Since = feature.TradeJournal
+	o.Alert = operators.Emits[event.StockAlert](d, "receipt.alerted")
+	o.Alert.Since = feature.MinorUnits
 	o.PastDemand = operators.Emits[event.DemandImported](d, "demand.imported")
 	o.PastDemand.Since = feature.Imports
 	o.Sold = operators.On(d, operators.InputType[event.SaleCompleted](), o.bookSale)

@@ -17,6 +17,7 @@ const names = new Map(
     out_of_stock: "Sold out",
     below_safety: "Running low",
     return_late: "Returned late",
+    return_unclear: "Unclear return on a receipt",
     returns_not_taken: "Location does not accept returns",
     unsold_exit: "Unsold goods left the store",
     delivery_mismatch: "Delivery mismatch",
