@@ -33,7 +33,10 @@ func dropEmptyLines(e *event.SaleCompleted) *event.SaleCompleted {
 
 // readSigns returns a receipt in which returned goods have a negative quantity, and only discounts a negative price.
 func (o *Sales) readSigns(c operators.Context, sent *event.SaleCompleted) *event.SaleCompleted {
-	return trade.ReadVoid(c, o.Products, trade.ReadReceiptRefund(c.Level(), sent))
+	if void := trade.ReadVoid(c, o.Products, sent); void != sent {
+		return void
+	}
+	return trade.ReadReceiptRefund(c.Level(), sent)
 }
 
 // readAsBooked returns the lines of a resent receipt as the stored receipt has them. The receipt may have been booked

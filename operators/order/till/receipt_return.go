@@ -89,15 +89,7 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 	if o.returns.Stored(c, row) != nil {
 		return operators.ErrDuplicate
 	}
-	if trade.HasMinusSign(c.Level(), e.Lines) {
-		sold := sale.listSold()
-		if err := trade.CheckDeductions(c, o.Products, e.Lines, sold); err != nil {
-			return err
-		}
-		e = new(*e)
-		e.Lines = trade.ReadRefund(e.Lines, sold, true)
-	}
-	goods, credit, err := sale.takeLines(c.Level(), &e.ReturnReceived)
+	goods, credit, err := o.takeReturn(c, sale, &e.ReturnReceived)
 	if err := cmp.Or(err, o.checkLegacyPeriod(c, e.Lines, sale.time)); err != nil {
 		return err
 	}
