@@ -262,6 +262,9 @@ func (im *importer) matchPastLines(p *intake.Parked) ([]event.Line, error) {
 		room = intake.KindCancelled
 	}
 	given, _ := im.matcher.readSigns(p)
+	if im.matcher.statesRefundPrices(p) {
+		given, _ = im.matcher.listChoices(room).SelectByPrice(given)
+	}
 	if p.Kind == intake.KindReturned {
 		given, _ = im.matcher.checkReturnedNumbers(given)
 	}

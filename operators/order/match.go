@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/state"
 )
 
 // matcher finds the lines of an order that an event or a new version means, however their sender numbers and
@@ -49,6 +50,14 @@ func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []e
 			return nil, nil, operators.ErrDuplicate
 		}
 		bySKU = bySKU || !isEdited // which recognises a second report with other line numbers
+	}
+	if m.statesRefundPrices(p) {
+		if m.repeatsReturn(given, p) {
+			return nil, nil, operators.ErrDuplicate
+		}
+		var hasChanged bool
+		given, hasChanged = m.listChoices(p.Kind).SelectByPrice(given)
+		bySKU = bySKU || hasChanged
 	}
 	if p.Kind == intake.KindReturned {
 		var hasDropped bool
@@ -132,9 +141,51 @@ func (m *matcher) repeatsFullLines(given []event.Line, p *intake.Parked) bool {
 }
 
 // selectsByPrice reports whether a stated price has no other meaning in a kind of event. The price of a return or
-// cancellation may be a refund that equals another line's price by chance.
+// cancellation may also be a partial refund, so it follows the stricter rule of [trade.Choices].
 func (m *matcher) selectsByPrice(kind string) bool {
 	return m.level >= feature.LineIdentity && (kind == intake.KindShipped || kind == intake.KindVoided)
+}
+
+// statesRefundPrices reports whether the prices of a return or cancellation may tell lines of one SKU apart.
+func (m *matcher) statesRefundPrices(p *intake.Parked) bool {
+	inCurrency := p.Currency == "" || p.Currency == m.rows.Head.Currency
+	isRefund := p.Kind == intake.KindCancelled || p.Kind == intake.KindReturned && inCurrency
+	return isRefund && m.level >= feature.LineIdentity && m.rows.CountLines() > 1 &&
+		slices.ContainsFunc(p.Lines, func(g event.Line) bool { return g.UnitPrice != 0 }) && m.hasRepeatedSKU()
+}
+
+// listChoices returns the order's goods, with their room for a kind of event.
+func (m *matcher) listChoices(kind string) *trade.Choices {
+	return m.listChoicesWith(func(l *orderrow.Line) int64 { return l.RoomFor(kind) })
+}
+
+func (m *matcher) listChoicesWith(room func(*orderrow.Line) int64) *trade.Choices {
+	choices, spread := trade.NewChoices(m.rows.Head.Currency), money.Load(m.level, &m.rows)
+	for _, l := range m.rows.ListLines(nil) {
+		if l.UnitPrice < 0 || l.Quantity == 0 && l.Shipped == 0 { // a discount, or removed
+			continue
+		}
+		sold := event.Line{Line: l.Line, SKU: l.SKU, Quantity: l.CountSold(), UnitPrice: l.UnitPrice, Decimals: l.Decimals}
+		var discount state.Decimal
+		if spread != nil {
+			discount = spread.DiscountOf(l.Line, sold.Quantity)
+		}
+		choices.Add(sold, l.Bundle, discount, room(l))
+	}
+	return choices
+}
+
+// repeatsReturn reports whether the lines that a return's prices select have been reported under its number. If that
+// report has used up their room, the units would otherwise go to other lines of their SKUs.
+func (m *matcher) repeatsReturn(given []event.Line, p *intake.Parked) bool {
+	if p.Kind != intake.KindReturned || p.IsFurtherRow {
+		return false
+	}
+	meant := *p
+	meant.Lines, _ = m.listChoicesWith(func(l *orderrow.Line) int64 { return l.Shipped }).SelectByPrice(given)
+	content := intake.HashDocument(&meant)
+	return !slices.Equal(meant.Lines, given) && content != intake.HashDocument(p) &&
+		m.documentLog.HasReport(m.c, p.Kind, p.Document, content)
 }
 
 // hasRepeatedSKU reports whether two lines have one SKU. After an edit, the sender's number for one of those lines may

@@ -70,13 +70,23 @@ func (m *matcher) identifyLines(given []event.Line, p *intake.Parked) []event.Li
 		pairs.pairBy(samePrice, byDecision, priced)
 		mergePricedRows(given, candidates, pairs)
 	}
+	if isOvertaken && m.statesRefundPrices(p) {
+		// Removals are taken below, which is before [trade.Choices.SelectByPrice] could correct a number.
+		choices := m.listChoices(p.Kind)
+		pairs.pairBy(samePrice, func(i int) (itemID, bool) {
+			return candidates[i].itemID, candidates[i].hasRoomFor(p.Kind)
+		}, func(i int) (itemID, bool) {
+			id, takesPart := priced(i)
+			return id, takesPart && id.price > 0 && !choices.IsPaidPrice(&given[i])
+		})
+	}
 	for _, numbering := range numberings {
 		pairs.pairBy(sameNumber, numbering, sent)
 		pairs.pairBy(sameNumber, numbering, unpricedDiscount)
 	}
 	pairs.pairBy(samePrice, byDecision, priced)
 	pairs.pairBy(sameKind, func(i int) (itemID, bool) {
-		return candidates[i].itemID, candidates[i].hasRemoval || candidates[i].lines[0].RoomFor(p.Kind) > 0
+		return candidates[i].itemID, candidates[i].hasRoomFor(p.Kind)
 	}, sent)
 	pairs.pairBy(sameKind, byDecision, sent)
 	pairs.pairBy(sameKind, func(i int) (itemID, bool) { return candidates[i].itemID, true }, sent)
@@ -108,6 +118,9 @@ func mergePricedRows(given []event.Line, candidates []candidate, pairs *pairing)
 		}
 	}
 }
+
+// hasRoomFor reports whether a kind of event can take units of the candidate, or of its removal.
+func (c *candidate) hasRoomFor(kind string) bool { return c.hasRemoval || c.lines[0].RoomFor(kind) > 0 }
 
 // findStoredNumber returns the number by which [matcher.matchLines] finds the candidate for an event's SKU.
 func (c *candidate) findStoredNumber(sku string) int64 {

@@ -8,7 +8,25 @@ import (
 	"anabranch.dev/operators/order/trade"
 )
 
-// This file finds the lines of a receipt that a return means, as an order would: by SKU, and among those by number.
+// This file finds the lines of a receipt that a return means, as an order would: by SKU, and among those by price and
+// number.
+
+// listChoices returns the sold goods, among which the prices of a return select.
+func (s *storedSale) listChoices() *trade.Choices {
+	choices := trade.NewChoices(s.currency)
+	for i, l := range s.lines {
+		if !l.IsSold() {
+			continue
+		}
+		note := &s.notes[i]
+		var bundle *event.Bundle
+		if note.Bundle != "" {
+			bundle = &event.Bundle{Line: note.BundleLine, SKU: note.Bundle, Each: note.Each}
+		}
+		choices.Add(l, bundle, s.basket[i].DiscountOf(0, l.Quantity), l.Quantity-note.Returned)
+	}
+	return choices
+}
 
 // listCandidates returns the sold lines that a return's line may mean, beginning with that of its number.
 // isComponent says that the number may be that of a bundle's component.

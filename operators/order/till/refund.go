@@ -94,6 +94,9 @@ func (s *storedSale) takeLines(level uint8, e *event.ReturnReceived) (_ []trade.
 
 func (s *storedSale) takeRefund(sent []event.Line, isPriced bool) (lines []trade.RefundLine, credit state.Decimal, err error) {
 	sent = s.priceDiscounts(sent)
+	if isPriced && s.level >= feature.LineIdentity {
+		sent, _ = s.listChoices().SelectByPrice(sent)
+	}
 	isComponent := make([]bool, len(sent))
 	if s.level >= feature.MinorUnits {
 		isComponent = s.basket.FindComponents(sent)
