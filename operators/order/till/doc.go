@@ -5,7 +5,8 @@
 // and no buyer, and knows nothing of orders: a return asks its receipt with a [ReturnClaimed].
 //
 // Start at [Sales]. lines.go reads a receipt's lines, receipt.go stores a sale, receipt_return.go and refund.go take
-// goods back, and imported.go takes in the sales of another system.
+// goods back, early.go keeps the returns that overtake their sale, and imported.go takes in the sales of another
+// system.
 package till
 
 //go:generate go run anabranch.dev/internal/visitgen .

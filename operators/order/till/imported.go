@@ -68,7 +68,7 @@ func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) er
 		operators.CountForgotten(c, "past_receipts", 1)
 		return nil
 	}
-	if isRecent && o.receipts.Stored(c, rowReceipt) == nil { // a topic may still bring it
+	if isRecent && o.findReceipt(c) == nil { // a topic may still bring it
 		o.storeReceipt(c, e)
 	}
 	var days int64
@@ -109,7 +109,7 @@ func (o *Sales) markSale(c operators.Context, e *event.SaleCompleted) error {
 	if err := o.Marks.MarkSale(c, e); err != nil {
 		return err
 	}
-	live := o.receipts.Stored(c, rowReceipt)
+	live := o.findReceipt(c)
 	if live == nil {
 		return nil
 	}
@@ -165,7 +165,7 @@ func (o *Sales) importReturn(c operators.Context, e *event.ReturnReceived) error
 	if l := o.Locations.Get(c, e.ReceiptLocation); l != nil {
 		claim.Zone = l.Timezone
 	}
-	switch err := o.takeBack(c, claim, answer); {
+	switch err := o.takeBack(c, claim, c.EventTime(), answer); {
 	case errors.Is(err, operators.ErrDuplicate):
 		return operators.ErrDuplicateNoted
 	case err != nil:

@@ -36,7 +36,7 @@ type SaleItem struct {
 var unescaper = strings.NewReplacer("~0", "~", "~1", "/")
 
 func (o *Sales) addSaleItem(r operators.Reader, to operators.Listing) {
-	stored := o.receipts.Stored(r, rowReceipt)
+	stored := o.findReceipt(r)
 	if stored == nil {
 		return
 	}

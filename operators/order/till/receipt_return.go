@@ -61,18 +61,27 @@ func refuseReturn(e *ReturnClaimed, code string) (string, *ReturnMatched) {
 func (o *Sales) matchReturn(c operators.Context, e *ReturnClaimed) error {
 	answer := &ReturnMatched{Return: e.ReturnReceived}
 	var refusal *operators.Rejection
-	err := o.takeBack(c, e, answer)
+	err := o.takeBack(c, e, c.EventTime(), answer)
 	if e.Direct && errors.As(err, &refusal) {
 		answer = &ReturnMatched{Code: refusal.Code, Detail: refusal.DetailAt(c.Level())}
 	} else if err != nil {
 		return err
+	} else if answer.Sold == 0 {
+		o.keepEarlyReturn(c, e, answer)
 	}
 	o.Matched.Emit(c, e.Document, answer)
 	return nil
 }
 
-// takeBack notes what comes back of a sale, and completes the answer. It writes nothing if it refuses.
-func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMatched) error {
+// findReturnRow returns the key under which a receipt knows a return.
+func findReturnRow(e *ReturnClaimed) string {
+	content := intake.HashGoods(intake.DropLineNumbers(e.Lines), nil, e.Location, e.Pool)
+	return operators.RowNumber(event.HashContent([]int64{int64(content)}, e.Document))
+}
+
+// takeBack notes what comes back of a sale at some time, and completes the answer.
+// It writes nothing if it refuses.
+func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, at state.Time, answer *ReturnMatched) error {
 	sale := o.findSale(c, &operators.Scratch[salesScratch](c).zones, e.Zone, e.ReceiptDay)
 	if sale == nil {
 		return o.checkEarlyReturn(c, answer)
@@ -84,8 +93,7 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 		return o.checkLegacyPeriod(c, e.Lines, sale.time)
 	}
 	// A repeat that is sent before the first is answered is not known at the return's own key yet.
-	content := intake.HashGoods(intake.DropLineNumbers(e.Lines), nil, e.Location, e.Pool)
-	row := operators.RowNumber(event.HashContent([]int64{int64(content)}, e.Document))
+	row := findReturnRow(e)
 	if o.returns.Stored(c, row) != nil {
 		return operators.ErrDuplicate
 	}
@@ -93,7 +101,7 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 	if err := cmp.Or(err, o.checkLegacyPeriod(c, e.Lines, sale.time)); err != nil {
 		return err
 	}
-	o.returns.Set(c, row, intake.Document{Time: c.EventTime()})
+	o.returns.Set(c, row, intake.Document{Time: at})
 	o.storeReturned(c, sale)
 	o.stateRefund(c, sale, credit)
 	if operators.Scratch[salesScratch](c).scores.IsOn(c, o.Policies) && !operators.IsImport(c) {
@@ -103,7 +111,7 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 		p := o.Products.Get(c, goods[i].SKU)
 		goods[i].WithoutStock = goods[i].Quantity == 0 || p != nil && p.WithoutStock
 		if !goods[i].IsEmpty() {
-			o.notifyRefund(c, e, sale, row, &goods[i], p)
+			o.notifyRefund(c, e, at, sale, row, &goods[i], p)
 		}
 	}
 	answer.Currency, answer.Goods = sale.currency, trade.ListGoods(goods)
@@ -115,7 +123,7 @@ func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMa
 func (o *Sales) findSale(c operators.Reader, zones *reference.TimeZones, zone, date string) (sale *storedSale) {
 	zones.UseLevel(operators.LevelOf(c))
 	isNamed := func(t state.Time) bool { return zones.LocalDate(zone, t) == date }
-	if r := o.receipts.Stored(c, rowReceipt); r != nil && isNamed(r.Time) {
+	if r := o.findReceipt(c); r != nil && isNamed(r.Time) {
 		sale = (&storedSale{time: r.Time})
 		if r.Content != nil {
 			sale.addChunk("", r.Content)
@@ -161,9 +169,11 @@ func (o *Sales) storeReturned(c operators.Context, sale *storedSale) {
 }
 
 // notifyRefund sends the fact of a returned line to the receipt's case, which alone knows the buyer.
-func (o *Sales) notifyRefund(c operators.Context, e *ReturnClaimed, sale *storedSale, id string, l *trade.RefundLine, p *event.Product) {
+func (o *Sales) notifyRefund(
+	c operators.Context, e *ReturnClaimed, at state.Time, sale *storedSale, id string, l *trade.RefundLine, p *event.Product,
+) {
 	msg := &event.ActivityRecorded{Fact: event.Fact{
-		Kind: "return.received", Time: c.EventTime(), Source: event.SourceAllocation, ID: operators.RowKey(e.Receipt, id, strconv.FormatInt(l.Line, 10)),
+		Kind: "return.received", Time: at, Source: event.SourceAllocation, ID: operators.RowKey(e.Receipt, id, strconv.FormatInt(l.Line, 10)),
 		Channel: e.Channel, Location: e.Location, Currency: sale.currency, Receipt: e.Receipt, Ordered: sale.time,
 	}}
 	msg.Fact.NarrowTo(trade.NewRefundItem(c.Level(), l, p))

@@ -62,6 +62,8 @@ type Sales struct {
 	returns      operators.Table[intake.Document] `name:"returns" lifetime:"intake.DocumentLifetime"` // by a hash of number and content
 	expiryTimer  operators.Timer                  `name:"expiry" call:"deleteContents"`               // id: the prefix of a sale's contents
 	receiptTimer operators.Timer                  `name:"receipt" call:"expireReceipt"`               // of a receipt that was stored with its content
+
+	earlyReturns operators.Table[EarlyReturn] `name:"early_returns" rows:"maxEarlyReturns" lifetime:"ReceiptLifetime"` // keyed as returns
 }
 
 // No limit: it allows for a sale or return of the most lines, each of which tells its SKU and its buyer.
@@ -131,7 +133,8 @@ func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
 	if len(e.Lines) == 0 { // nothing was sold, so the receipt's number stays free
 		return nil
 	}
-	if before := o.receipts.Stored(c, rowReceipt); before != nil {
+	before := o.receipts.Stored(c, rowReceipt)
+	if before != nil && !before.isAwaited() {
 		lines := o.readAsBooked(c, e, before)
 		return cmp.Or(before.checkSameRows(findFirstRow(c, e)), before.repeatError(c.EventTime(), lines))
 	}
@@ -182,6 +185,9 @@ func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
 		o.storeSale(c, e, booked.Lines, noteBundles(resolved), unit)
 	} else {
 		o.storeReceipt(c, e)
+	}
+	if before != nil {
+		o.matchEarlyReturns(c)
 	}
 	return nil
 }

@@ -56,6 +56,7 @@ func (o *Sales) Declare(d *operators.Declaration) {
 	o.returns = operators.Keeps[intake.Document](d, "returns", operators.Lifetime(intake.DocumentLifetime))
 	o.expiryTimer = operators.OnTimer(d, "expiry", operators.LogClock, o.deleteContents)
 	o.receiptTimer = operators.OnTimer(d, "receipt", operators.LogClock, o.expireReceipt)
+	o.earlyReturns = operators.Keeps[EarlyReturn](d, "early_returns", operators.MaxRows(maxEarlyReturns), operators.Lifetime(ReceiptLifetime))
 }
 
 // SalesShared has the ports that other features connect to.
@@ -81,6 +82,24 @@ func SalesSharedOf(o *Sales) SalesShared {
 		o.Reversed,
 		o.PastDemand,
 		importmark.BookSharedOf(&o.Marks),
+	}
+}
+
+func (x *EarlyReturn) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Struct(e, &x.Claim).Int(int64(x.Time)).Structs(e, len(x.Counted), func(i int) state.Visitable { return &x.Counted[i] }).Bool(x.CountsSales))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "claim", &x.Claim)
+		d.Fields(1).Int((*int64)(&x.Time))
+		state.VisitStructs(v, "counted", &x.Counted)
+		d.Fields(1).Bool(&x.CountsSales)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20).AddStruct(true, &x.Claim).AddStructs(len(x.Counted), func(i int) state.Visitable { return &x.Counted[i] })
+	} else {
+		state.VisitStruct(v, "claim", &x.Claim)
+		v.Time("time", &x.Time)
+		state.VisitStructs(v, "counted", &x.Counted)
+		v.Bool("counts_sales", &x.CountsSales)
 	}
 }
 
