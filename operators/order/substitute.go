@@ -25,15 +25,15 @@ const (
 	maxSubstitutes = 32 // fit into a parked row, even with the longest SKUs
 )
 
-// shipSubstitutes cancels the replaced units, and ships each substitute as a new line.
+// shipSubstitutes cancels the replaced units, and ships each substitute as one or two new lines.
 func (sh *shipping) shipSubstitutes(s *shipment, changed []event.Line) ([]event.Line, error) {
 	all := sh.rows.ListLines(nil)
-	if err := sh.checkKeptLines(len(all) + len(s.p.Substitutes)); err != nil {
+	kept := len(all) + len(s.p.Substitutes)
+	if err := sh.checkKeptLines(kept); err != nil {
 		return nil, err
 	}
 	number := all[len(all)-1].Line
 	for _, sub := range s.p.Substitutes {
-		number++
 		sent := []event.Line{{Line: 1, SKU: sub.SKU, Quantity: sub.Quantity, UnitPrice: sub.UnitPrice, Decimals: sub.Decimals}}
 		if err := event.CheckLines(sent, 0); err != nil {
 			return nil, err
@@ -51,17 +51,22 @@ func (sh *shipping) shipSubstitutes(s *shipment, changed []event.Line) ([]event.
 		if !known {
 			return nil, operators.Rejectf(CodeShipExceeds, "substitute %s: name the location that it left from", sub.SKU)
 		}
-		price, err := priceSubstitute(sh.limits(), &sub, paid)
-		if err != nil {
+		lines, err := sh.splitSubstitute(&sub, paid)
+		kept += len(lines) - 1
+		if err := cmp.Or(err, sh.checkKeptLines(kept)); err != nil {
 			return nil, err
 		}
-		l := &orderrow.Line{Line: number, SKU: sub.SKU, UnitPrice: price, Decimals: sub.Decimals, Replaces: sub.Replaces}
-		before := *l
-		from.Quantity, sh.head.Lines = sub.Quantity, sh.head.Lines+1
-		s.sent.addUnclaimed(l, from)
-		sh.totals.restoreUnits(l, sub.Quantity)
-		s.noteUnreserved(&before, l, from.Location)
-		changed = sh.addShipped(s, l, sub.Quantity, changed)
+		for _, line := range lines {
+			number++
+			l := &orderrow.Line{Line: number, SKU: sub.SKU, UnitPrice: line.UnitPrice, Decimals: sub.Decimals,
+				Replaces: sub.Replaces}
+			before := *l
+			from.Quantity, sh.head.Lines = line.Quantity, sh.head.Lines+1
+			s.sent.addUnclaimed(l, from)
+			sh.totals.restoreUnits(l, line.Quantity)
+			s.noteUnreserved(&before, l, from.Location)
+			changed = sh.addShipped(s, l, line.Quantity, changed)
+		}
 	}
 	return changed, nil
 }

@@ -1,6 +1,7 @@
 package order
 
 import (
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -75,6 +76,33 @@ func priceSubstitute(most *limits, sub *event.Substitute, paid state.Decimal) (s
 	}
 	price, _ := exact.Narrow() // it wraps only at an earlier level
 	return price, nil
+}
+
+// splitSubstitute returns the lines of a substitute, which have no numbers yet. Unless it has a price of its own, they
+// cost exactly as much as the replaced goods. If no unit price achieves that, one unit takes the remainder in a
+// second line.
+func (sh *shipping) splitSubstitute(sub *event.Substitute, paid state.Decimal) ([]event.Line, error) {
+	price, err := priceSubstitute(sh.limits(), sub, paid)
+	l := event.Line{SKU: sub.SKU, Quantity: sub.Quantity, UnitPrice: price, Decimals: sub.Decimals}
+	if err != nil || sub.UnitPrice != 0 || sh.level < feature.MinorUnits {
+		return []event.Line{l}, err
+	}
+	one := event.Scale(sub.Decimals)
+	if quantity := state.Decimal(sub.Quantity); sub.Decimals == event.Weighed {
+		l.UnitPrice += paid % quantity * state.Decimal(one) / quantity // this is exact for up to one unit
+	} else {
+		l.UnitPrice -= price % event.MinorUnit(sh.head.Currency)
+	}
+	if event.LineAmount(&l) == paid {
+		return []event.Line{l}, nil
+	}
+	last := l
+	l.Quantity -= one
+	last.Quantity, last.UnitPrice = one, paid-event.LineAmount(&l)
+	if l.Quantity == 0 {
+		return []event.Line{last}, nil
+	}
+	return []event.Line{l, last}, nil
 }
 
 // checkWorth refuses an event that has added units to the order, if it is now worth too much.
