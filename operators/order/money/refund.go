@@ -74,7 +74,7 @@ func priceRefund(
 	if s != nil && !planted.Is("money: a refund ignores the discount") {
 		unrefunded -= s.payBack(back)
 		back = s.sold.AssignReversed(back)
-		s.noteReturnedShares(lines, back)
+		s.noteReturnedShares(lines)
 	} else {
 		unrefunded -= payBackPlain(rows, lines, back)
 	}

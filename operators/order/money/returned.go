@@ -13,31 +13,21 @@ import (
 
 // noteReturnedShares follows [trade.Basket.AssignReversed]. It updates copies of the returned lines, which the caller
 // stores, and stores the other lines itself.
-func (s *Spread) noteReturnedShares(lines []orderrow.Line, refund []trade.RefundLine) {
+func (s *Spread) noteReturnedShares(lines []orderrow.Line) {
 	if s.unit == 0 {
 		return
 	}
-	reversed := make([]state.Decimal, len(s.lines)) // for units that the buyer keeps
-	for i := range refund {
-		if l := &refund[i]; l.IsShare() {
-			reversed[l.FindItem()] -= l.Amount
-		}
-	}
-	addReversed := func(at int, shares *orderrow.Shares) {
-		item := &s.sold[at]
-		kept := item.DiscountOf(item.Returned, item.Sold-item.Returned)
-		shares.Reversed, reversed[at] = max(shares.Reversed, min(kept, shares.Reversed+reversed[at])), 0
-	}
+	isReturned := make([]bool, len(s.lines))
 	for i := range lines {
 		at, shares := s.positions[lines[i].Line], lines[i].ReadShares()
-		added := s.sold[at].DiscountOf(0, s.sold[at].Returned) - shares.Returned
-		shares.Returned, shares.Reversed = shares.Returned+added, max(0, shares.Reversed-added)
-		addReversed(at, &shares)
+		item := &s.sold[at]
+		shares.Returned, shares.Reversed = item.DiscountOf(0, item.Returned), item.Reversed
 		lines[i].SetShares(shares)
+		isReturned[at] = true
 	}
-	for at := range reversed {
-		if reversed[at] != 0 {
-			s.editShares(at, func(shares *orderrow.Shares) { addReversed(at, shares) })
+	for at := range s.lines {
+		if reversed := s.sold[at].Reversed; !isReturned[at] && reversed != s.lines[at].ReadShares().Reversed {
+			s.editShares(at, func(shares *orderrow.Shares) { shares.Reversed = reversed })
 		}
 	}
 }
@@ -69,7 +59,7 @@ func (s *Spread) keepReversedDiscounts() {
 	lost := make([]state.Decimal, len(s.lines))
 	for i := range s.lines {
 		item := &s.sold[i]
-		lost[i] = max(0, s.lines[i].ReadShares().Reversed-item.DiscountOf(item.Returned, item.Sold-item.Returned))
+		lost[i] = max(0, item.Reversed-item.DiscountOf(0, item.Sold))
 		s.stranded.sum += lost[i]
 	}
 	s.stranded.sum = min(s.stranded.sum, excess) // an edit may have moved those shares to other units

@@ -85,6 +85,7 @@ func isDiscount(l *orderrow.Line) bool { return l.UnitPrice < 0 }
 func newItem(l *orderrow.Line) trade.Item {
 	line := event.Line{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity - l.Substituted, UnitPrice: l.UnitPrice, Decimals: l.Decimals}
 	item := trade.Item{Line: line, Sold: l.CountSold(), Returned: l.Returned, SentAs: l.SentAs}
+	item.Reversed = l.ReadShares().Reversed
 	if l.Bundle != nil {
 		item.Bundle, item.BundleLine = l.Bundle.SKU, l.Bundle.Line
 	}

@@ -51,7 +51,7 @@ func (p *Proration) mostBytes() int {
 type Shares struct {
 	Returned state.Decimal `v:"returned"` // that the returned units had when they were refunded
 	Counted  state.Decimal `v:"counted"`  // that the sales reports have for the line
-	Reversed state.Decimal `v:"reversed"` // that returns have reversed for units which have not come back
+	Reversed state.Decimal `v:"reversed"` // that refunds have reversed and booked on the line
 }
 
 // ReadShares returns a copy of the line's shares.

@@ -31,6 +31,9 @@ type Item struct {
 	// discounts have moved after a refund.
 	Fixed     int64
 	FixedPaid state.Decimal
+
+	// Reversed is the discount that refunds have booked on the item. The purchase stores it, unless Unit is 0.
+	Reversed state.Decimal
 }
 
 // IsDiscount reports whether a line gives a discount, rather than taking one back.

@@ -3,7 +3,8 @@
 //   - goods.go has a line of goods as stock, totals and reports see it. brands.go sums such lines by brand.
 //   - basket.go spreads the discounts of a purchase over its lines.
 //   - minorunits.go divides amounts in whole minor units. shares.go says which goods a discount is booked on.
-//   - refund.go reads the signs of a return, and payback.go computes its refund.
+//   - refund.go reads the signs of a return, and payback.go computes its refund. reversal.go books the discount
+//     that it reverses on the goods.
 //   - void.go reads the signs of a receipt that pays money out.
 //
 // It has no stage and no table. It sends only through the ports that it is handed.

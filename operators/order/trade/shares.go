@@ -1,7 +1,6 @@
 package trade
 
 import (
-	"maps"
 	"slices"
 
 	"anabranch.dev/internal/lib/feature"
@@ -87,98 +86,6 @@ func ListReturnedItems(level uint8, goods []GoodsLine) []event.StatisticItem {
 		goods = slices.DeleteFunc(slices.Clone(goods), GoodsLine.IsEmpty)
 	}
 	return ListItems(goods)
-}
-
-// firstShareLine is beyond the numbers of a return's goods, and beyond the negated numbers of its deductions.
-const firstShareLine = -event.MaxLine - 1
-
-// IsShare reports whether [Basket.AssignReversed] has added the line, which the return itself does not have.
-func (l GoodsLine) IsShare() bool { return l.Line <= firstShareLine }
-
-// FindItem returns the position in the basket of the kept goods that such a line is for.
-func (l GoodsLine) FindItem() int { return int(firstShareLine - l.Line) }
-
-// AssignReversed follows [Basket.PayBack]. It moves the discount that a return's discount lines reverse to the goods
-// that had it: first to the returned goods, then to the goods that the buyer keeps. For each line of kept goods, it
-// appends a line without units. The sum of the return does not change.
-func (b Basket) AssignReversed(lines []RefundLine) []RefundLine {
-	if b.findUnit() == 0 || !slices.ContainsFunc(lines, func(l RefundLine) bool { return l.reversed > 0 }) {
-		return lines
-	}
-	r := reversal{basket: b, lines: lines, byItem: map[int][]int{}, kept: make([]state.Decimal, len(b))}
-	bySKU, reversed := b.IndexGoods(), map[string]state.Decimal{}
-	var unassigned state.Decimal
-	for i := range lines {
-		if l := &lines[i]; l.isDiscount() {
-			reversed[l.SKU] += l.reversed
-		} else {
-			r.byItem[l.Item] = append(r.byItem[l.Item], i)
-		}
-	}
-	var assigned state.Decimal
-	for _, sku := range slices.Sorted(maps.Keys(reversed)) {
-		own := r.assign(reversed[sku], bySKU[sku])
-		assigned, unassigned = assigned+own, unassigned+reversed[sku]-own
-	}
-	all := make([]int, len(b))
-	for i := range all {
-		all[i] = i
-	}
-	assigned += r.assign(unassigned, all)
-
-	for i := range lines {
-		moved := min(assigned, lines[i].reversed)
-		lines[i].Amount += moved
-		assigned -= moved
-	}
-	for i, amount := range r.kept {
-		if amount > 0 {
-			share := GoodsLine{Line: firstShareLine - int64(i), SKU: b[i].SKU, Amount: -amount, WithoutStock: true}
-			lines = append(lines, RefundLine{GoodsLine: share})
-		}
-	}
-	return lines
-}
-
-// reversal is the state of [Basket.AssignReversed].
-type reversal struct {
-	basket Basket
-	lines  []RefundLine
-	byItem map[int][]int   // the return's lines of goods
-	kept   []state.Decimal // what is assigned to each item's units that have not come back
-}
-
-// assign gives as much of an amount to some items as their discount shares allow, and returns how much that is.
-func (r *reversal) assign(amount state.Decimal, items []int) (assigned state.Decimal) {
-	var returned []*RefundLine
-	var returnedRoom, keptRoom []state.Decimal
-	for _, item := range items {
-		for _, i := range r.byItem[item] {
-			l := &r.lines[i]
-			room := min(l.Amount, l.share-max(0, l.price-l.Amount)) // a lower price has reversed a part of the share
-			returned, returnedRoom = append(returned, l), append(returnedRoom, max(0, room))
-		}
-		l := &r.basket[item]
-		keptRoom = append(keptRoom, max(0, l.DiscountOf(l.Returned, l.Sold-l.Returned)-r.kept[item]))
-	}
-	for i, share := range divideUpTo(amount, returnedRoom, r.basket.findUnit()) {
-		returned[i].Amount -= share
-		assigned += share
-	}
-	for i, share := range divideUpTo(amount-assigned, keptRoom, r.basket.findUnit()) {
-		r.kept[items[i]] += share
-		assigned += share
-	}
-	return assigned
-}
-
-// divideUpTo prorates as much of an amount as there is room for.
-func divideUpTo(amount state.Decimal, room []state.Decimal, unit state.Decimal) []state.Decimal {
-	var all state.Decimal
-	for _, one := range room {
-		all += one
-	}
-	return DivideInUnits(min(amount, all), room, unit)
 }
 
 // MergeLines adds up adjacent lines of a refund that have the same number.
