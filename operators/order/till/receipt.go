@@ -127,6 +127,8 @@ type LineNote struct {
 	Bundle     string `v:"bundle"` // its SKU
 	BundleLine int64  `v:"bundle_line"`
 	Each       int64  `v:"each"` // units in one bundle
+
+	Reversed state.Decimal `v:"reversed" since:"feature.MinorUnits" rare:"true"` // see [trade.Item.Reversed]
 }
 
 // noteBundles returns nil if no line is a part.

@@ -150,7 +150,8 @@ func (o *Sales) storeReturned(c operators.Context, sale *storedSale) {
 	notes := sale.notes
 	for i, chunk := range sale.chunks {
 		n := len(chunk.Lines)
-		hasChanged := !slices.Equal(chunk.Notes, notes[:n]) && slices.ContainsFunc(notes[:n], func(x LineNote) bool { return x.Returned > 0 })
+		hasNotes := len(chunk.Notes) > 0 || slices.ContainsFunc(notes[:n], func(x LineNote) bool { return x != LineNote{} })
+		hasChanged := hasNotes && !slices.Equal(chunk.Notes, notes[:n])
 		if i == 0 && sale.reclaimed != nil {
 			chunk.Reclaimed, hasChanged = sale.reclaimed, true
 		}

@@ -71,6 +71,7 @@ func newBasket(lines []event.Line, notes []LineNote, unit state.Decimal) trade.B
 	}
 	for i, note := range notes {
 		basket[i].Bundle, basket[i].BundleLine, basket[i].Returned = note.Bundle, note.BundleLine, note.Returned
+		basket[i].Reversed = note.Reversed
 	}
 	basket.SpreadDiscounts()
 	return basket
@@ -89,7 +90,11 @@ func (s *storedSale) takeLines(level uint8, e *event.ReturnReceived) (_ []trade.
 	for i := range lines {
 		lines[i].Line = int64(i + 1)
 	}
-	return s.basket.AssignReversed(lines), credit, err
+	lines = s.basket.AssignReversed(lines)
+	for i := range s.notes {
+		s.notes[i].Reversed = s.basket[i].Reversed
+	}
+	return lines, credit, err
 }
 
 func (s *storedSale) takeRefund(sent []event.Line, isPriced bool) (lines []trade.RefundLine, credit state.Decimal, err error) {

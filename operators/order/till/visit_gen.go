@@ -214,15 +214,27 @@ func (x *ReceiptContent) Visit(v state.Visitor) {
 func (x *LineNote) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Int(x.Returned).String(x.Bundle).Int(x.BundleLine).Int(x.Each))
+		if e.Level() >= feature.MinorUnits && (x.Reversed != 0) {
+			e.End(e.Fields(1).Int(int64(x.Reversed)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).Int(&x.Returned).String(&x.Bundle).Int(&x.BundleLine).Int(&x.Each)
+		if d.Level() >= feature.MinorUnits && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Reversed))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(32 + len(x.Bundle))
+		if b.Level() >= feature.MinorUnits && (x.Reversed != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.Int("returned", &x.Returned)
 		v.String("bundle", &x.Bundle)
 		v.Int("bundle_line", &x.BundleLine)
 		v.Int("each", &x.Each)
+		if v.Level() >= feature.MinorUnits && state.VisitsRare(v, x.Reversed != 0) {
+			v.Decimal("reversed", &x.Reversed)
+		}
 	}
 }
 
