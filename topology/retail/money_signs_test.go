@@ -55,8 +55,9 @@ func TestSignsOfVoidsAndExchanges(t *testing.T) {
 		"coat@-40":                           {-40, 0, 0, 0, true},
 		"coat@-40 bag@120":                   {80, 0, -1, 0, true},
 		"pot@-100 bag@120":                   {20, 0, -1, 0, true},
-		"coat*-1@-100":                       {-100, 1, 0, 1, true},
-		"coat*-1@-100 coat*-1@10 promo*-1@5": {-85, 1, 0, 1, true},
+		"coat*-1@-100":                       {-100, 1, 0, 1, false},
+		"coat*-1@-100 coat*-1@10 promo*-1@5": {-85, 1, 0, 1, false},
+		"coat*-1@100 voucher@20":             {-80, 1, 0, 1, false},
 	} {
 		t.Run(lines, func(t *testing.T) {
 			s := openMoneyShop(t, feature.Newest, 3, false)

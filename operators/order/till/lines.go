@@ -67,9 +67,16 @@ func deductReturnedShares(returned []trade.GoodsLine, resolved []event.ResolvedL
 	}
 }
 
-// describeForBuyer returns a booked receipt for the buyer's history. The history knows a discount only as an amount.
-// So if the receipt has several brands, each line of goods gets its share instead.
+// describeForBuyer returns a booked receipt for the buyer's history.
 func (o *Sales) describeForBuyer(
+	c operators.Context, booked *event.SaleCompleted, resolved []event.ResolvedLine, unit state.Decimal,
+) *event.SaleCompleted {
+	return trade.DropStoreCredit(c, o.Products, o.describeShares(c, booked, resolved, unit))
+}
+
+// describeShares gives each line of goods its discount share if the receipt has several brands. The buyer's history
+// knows a discount only as an amount.
+func (o *Sales) describeShares(
 	c operators.Context, booked *event.SaleCompleted, resolved []event.ResolvedLine, unit state.Decimal,
 ) *event.SaleCompleted {
 	if unit == 0 {

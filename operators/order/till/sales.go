@@ -156,7 +156,7 @@ func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
 		}
 		unit = findUnit(c.Level(), e)
 		booked, sells = o.bookMixedLines(c, e, trade.ListResolved(resolved, e.Lines), unit, isVoid)
-		o.alertUnclear(c, sent, e, resolved)
+		o.alertUnclear(c, e, resolved)
 	} else {
 		o.bookPlainLines(c, e)
 	}
@@ -193,10 +193,10 @@ func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
 }
 
 // alertUnclear reports the lines that the till may have meant differently from how they were read.
-func (o *Sales) alertUnclear(c operators.Context, sent, read *event.SaleCompleted, resolved []event.ResolvedLine) {
-	for _, l := range trade.ListUnclear(c, o.Products, sent.Lines, read.Lines, resolved) {
-		o.Alert.Emit(c, l.SKU, &event.StockAlert{Kind: event.AlertReturnUnclear, Location: sent.Location, Pool: sent.Pool,
-			Document: "receipt/" + sent.Receipt, Quantity: max(l.Quantity, -l.Quantity)})
+func (o *Sales) alertUnclear(c operators.Context, e *event.SaleCompleted, resolved []event.ResolvedLine) {
+	for _, l := range trade.ListUnclear(c, o.Products, e.Lines, resolved) {
+		o.Alert.Emit(c, l.SKU, &event.StockAlert{Kind: event.AlertReturnUnclear, Location: e.Location, Pool: e.Pool,
+			Document: "receipt/" + e.Receipt, Quantity: l.Quantity})
 	}
 }
 

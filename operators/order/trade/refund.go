@@ -193,6 +193,9 @@ func DropAmountUnits(c operators.Context, products operators.Broadcast[event.Pro
 // ReadReceiptRefund is for a receipt with lines whose quantity and price are both negative. Such a line takes a discount
 // back if goods come back beside it, or if the receipt has given that discount. Otherwise it is the goods that come back.
 func ReadReceiptRefund(level uint8, e *event.SaleCompleted) *event.SaleCompleted {
+	if level >= feature.MinorUnits {
+		e = readReversedDiscounts(e)
+	}
 	if level < feature.SignedRefunds || !slices.ContainsFunc(e.Lines, func(l event.Line) bool { return l.Quantity < 0 && l.UnitPrice < 0 }) {
 		return e
 	}

@@ -194,11 +194,10 @@ func (r *voidReader) addComponents() {
 	}
 }
 
-// ListUnclear returns the lines whose signs have a second plausible reading. It takes a receipt's lines as they were
-// sent, as they were read, and resolved.
+// ListUnclear returns the discounts of a receipt that may as well be goods which were sold at that price. It takes
+// the receipt's lines as they were read, and resolved.
 func ListUnclear(
-	c operators.Context, products operators.Broadcast[event.Product],
-	sent, read []event.Line, resolved []event.ResolvedLine,
+	c operators.Context, products operators.Broadcast[event.Product], read []event.Line, resolved []event.ResolvedLine,
 ) (unclear []event.Line) {
 	if c.Level() < feature.MinorUnits {
 		return nil
@@ -208,18 +207,9 @@ func ListUnclear(
 			return l.UnitPrice >= 0 && (l.SKU == sku || l.Bundle != nil && l.Bundle.SKU == sku)
 		})
 	}
-	sells := slices.ContainsFunc(read, func(l event.Line) bool { return l.IsSold() })
-	for i, l := range sent {
-		switch {
-		case l.UnitPrice >= 0:
-		case IsDiscount(read[i]): // a price adjustment, or goods that were sold at that price
-			if isStocked(products.Get(c, l.SKU), l) && !hasGoods(l.SKU) {
-				unclear = append(unclear, l)
-			}
-		case l.Quantity < 0 && read[i].UnitPrice > 0: // a refund with two minus signs, or the void of a refund
-			if !sells && !namesNoGoods(l.SKU) {
-				unclear = append(unclear, l)
-			}
+	for _, l := range read {
+		if IsDiscount(l) && isStocked(products.Get(c, l.SKU), l) && !hasGoods(l.SKU) {
+			unclear = append(unclear, l)
 		}
 	}
 	return unclear
