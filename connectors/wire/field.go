@@ -151,6 +151,9 @@ func (d *fieldDeriver) deriveField(f *Field) error {
 	if f.Has(eventtag.Refund) {
 		f.addMemberRule("quantity", eventtag.Signed|eventtag.Refund)
 	}
+	if f.Has(eventtag.Zero) {
+		f.addMemberRule("quantity", eventtag.Zero)
+	}
 	if f.Has(eventtag.Till) {
 		f.addMemberRule("quantity", eventtag.Signed|eventtag.Zero)
 		f.addMemberRule("sku", eventtag.Till)

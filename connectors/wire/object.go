@@ -133,6 +133,12 @@ func (tx *txn) decodePayload(k *kind) operators.Event {
 		return tx.rejectRecord(in.code)
 	}
 	in.flushStrings()
+	if in.lines.hasZero {
+		in.dropEmptyLines(tx.event.Payload.Value)
+		if in.code != "" {
+			return tx.rejectRecord(in.code)
+		}
+	}
 	if len(in.sealed) > 0 {
 		in.addSealed(tx.event.Payload.Value)
 	}

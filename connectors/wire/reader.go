@@ -184,12 +184,13 @@ func (r *reader) popFrame() {
 type lineChecker struct {
 	numbers  []int64 // line numbers in their order
 	sorted   bool    // increasing so far, so that none is there twice
+	hasZero  bool    // some quantity is 0
 	quantity int64   // of the current line; like the price, without its sign
 	decimals int64
 	price    state.Decimal
 	amount   int64 // Σ quantity × price in millionths
 
-	lastRefunded int64 // the quantity of the line before, with its sign; see [reader.dropSign]
+	lastRefunded int64 // the last quantity other than 0, with its sign; see [reader.dropSign]
 }
 
 func (l *lineChecker) reset() {

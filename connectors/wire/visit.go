@@ -59,7 +59,9 @@ func (r *reader) dropSign(name string, quantity int64) int64 {
 	if r.lines.lastRefunded*quantity < 0 {
 		r.failField(CodeQuantityInvalid, name)
 	}
-	r.lines.lastRefunded = quantity
+	if quantity != 0 {
+		r.lines.lastRefunded = quantity
+	}
 	return max(quantity, -quantity)
 }
 
@@ -73,6 +75,8 @@ func (r *reader) checkInteger(name string, text []byte) int64 {
 			r.failField(CodeQuantityAbsurd, name)
 		case !ok, n < 0 && !f.Has(eventtag.Signed), n == 0 && !f.Has(eventtag.Zero):
 			r.failField(CodeQuantityInvalid, name)
+		case n == 0:
+			r.lines.hasZero = true
 		}
 		r.lines.quantity = max(n, -n)
 		if f.Has(eventtag.Refund) {

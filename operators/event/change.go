@@ -25,8 +25,8 @@ type ShipmentVoided struct {
 	Document string `v:"document" privacy:"shown" rules:"key"`       // the voided shipment's `document`
 	// The shipping location. Required if a line was allocated to several stock pools, or more than 7 days ago.
 	Location string `v:"location" privacy:"shown" rules:"key"`
-	// The voided shipment's lines; required if the order has had several shipments.
-	Lines []Line `v:"lines" rules:"discounts"`
+	// The voided shipment's lines; default: the goods that the order lists under `document`.
+	Lines []Line `v:"lines" rules:"discounts,zero"`
 }
 
 // OrderProgress ("order.picking", "order.ready") reports that a location has started (`order.picking`) or finished
@@ -49,8 +49,8 @@ type OrderCollected struct {
 	Document string `v:"document" privacy:"shown" rules:"key"`
 	// The handover location; default: the order's pickup store.
 	Location    string       `v:"location" privacy:"shown" rules:"key"`
-	Lines       []Line       `v:"lines" rules:"discounts"` // the collected goods; default: all reserved units
-	Substitutes []Substitute `v:"substitutes"`             // products that were handed over instead of ordered ones
+	Lines       []Line       `v:"lines" rules:"discounts,zero"` // the collected goods; default: all reserved units
+	Substitutes []Substitute `v:"substitutes"`                  // products that were handed over instead of ordered ones
 }
 
 // OrderChanged ("order.changed") reports a change to an order other than a sourcing decision.

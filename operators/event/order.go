@@ -34,7 +34,8 @@ type Destination struct {
 type Line struct {
 	Line int64  `v:"line" privacy:"shown" rules:"required"`    // the line number, from 1, unique within the event
 	SKU  string `v:"sku" privacy:"shown" rules:"required,key"` // the product
-	// The units, above 0. Returned or cancelled units may be negative.
+	// The units. Returned or cancelled units may be negative. A line of 0 is ignored, but an order or reservation
+	// must not have one.
 	Quantity int64 `v:"quantity" privacy:"shown" rules:"required,quantity"`
 	// The unit price: 0 for free goods, negative for a discount; see docs/reference/topics/sales.md#lines.
 	UnitPrice state.Decimal `v:"unit_price" privacy:"shown" rules:"unit_price"`
@@ -116,7 +117,7 @@ type OrderCancelled struct {
 	// The cancellation number, which distinguishes otherwise identical cancellations.
 	Document string `v:"document" privacy:"shown" rules:"key"`
 	Currency string `v:"currency" privacy:"shown" rules:"currency"` // ignored: the order's currency applies
-	Lines    []Line `v:"lines" rules:"discounts,refund"`            // the goods to cancel; default: all remaining units
+	Lines    []Line `v:"lines" rules:"discounts,refund,zero"`       // the goods to cancel; default: all remaining units
 
 	// True cancels only units that are still open, without an error if none are; see
 	// docs/reference/topics/sales.md#ordercancelled.
@@ -134,7 +135,7 @@ type OrderShipped struct {
 	// not reserved there.
 	Location string `v:"location" privacy:"shown" rules:"key"`
 	// The shipped goods. If `lines` and `substitutes` are both omitted, all units reserved at `location` are shipped.
-	Lines []Line `v:"lines" rules:"discounts"`
+	Lines []Line `v:"lines" rules:"discounts,zero"`
 
 	// The stock pool for shipped goods that were not reserved at `location`; default: the line's pool there, or else
 	// the location's first pool.
@@ -162,7 +163,7 @@ type OrderRejected struct {
 	// A reason code, not free text. It determines whether the units stay available to other orders; see
 	// docs/reference/topics/sales.md#orderrejected.
 	Reason string `v:"reason" privacy:"reason"`
-	Lines  []Line `v:"lines" rules:"discounts"` // the rejected goods; default: all units reserved at `location`
+	Lines  []Line `v:"lines" rules:"discounts,zero"` // the rejected goods; default: all units reserved at `location`
 }
 
 // AllocationDecided reports one attempt to allocate units of an order. Its type is

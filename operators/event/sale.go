@@ -22,7 +22,7 @@ type ReturnReceived struct {
 	// The currency. If omitted, a return without an order or known receipt is excluded from the totals.
 	Currency string `wire:"currency" privacy:"shown" rules:"currency"`
 	// The returned goods; see docs/reference/topics/sales.md#lines.
-	Lines []Line   `wire:"lines" rules:"required,discounts,refund"`
+	Lines []Line   `wire:"lines" rules:"required,discounts,refund,zero"`
 	EPCs  LineEPCs `wire:"lines.epcs" privacy:"kept" rules:"epc"` // up to 1,000 RFID tags of the units
 
 	// The original receipt number, instead of `order`; see docs/reference/topics/sales.md#return-against-a-receipt.
@@ -32,8 +32,8 @@ type ReturnReceived struct {
 	// The original sale's local date, such as `2026-11-20`; required with `receipt`.
 	ReceiptDay string `wire:"receipt_day" privacy:"shown"`
 
-	// The return reason code, such as `too_small`; see docs/reference/features/reports.md#returns. Goods with the
-	// reason `damaged` are not restocked; see docs/reference/topics/sales.md#damaged-returns.
+	// The return reason code, such as `too_small`; see docs/reference/features/reports.md#returns. Goods with a
+	// reason such as `damaged` are not restocked; see docs/reference/topics/sales.md#damaged-returns.
 	Reason string `wire:"reason" privacy:"reason"`
 }
 

@@ -64,7 +64,7 @@ const (
 	EPC             // an RFID tag in any notation
 	Beacon          // a beacon's name, or a part of it
 	Quantity        // a number of units, above 0
-	Zero            // a quantity may be 0
+	Zero            // a quantity, or a line's, may be 0
 	Signed          // may be below 0
 	Negative        // must be below 0
 	UnitPrice       // counts towards the amount of its line
@@ -96,7 +96,7 @@ var classes = []word{
 var rules = []word{
 	{"required", ^Kind(0)}, {"id", String | Integer}, {"key", Text}, {"exact", Text},
 	{"channel", Text}, {"currency", Text}, {"gtin", Text}, {"epc", Text}, {"beacon", Text},
-	{"quantity", Integer}, {"zero", Integer}, {"signed", Integer | Decimal}, {"negative", Decimal}, {"unit_price", Decimal},
+	{"quantity", Integer}, {"zero", Integer | Lines}, {"signed", Integer | Decimal}, {"negative", Decimal}, {"unit_price", Decimal},
 	{"priced", Lines}, {"mangled", Identifiers}, {"discounts", Lines}, {"till", Lines}, {"refund", Lines},
 	{"lower", Text}, {"words", Text}, {"unmeasured", Decimal},
 }
@@ -153,7 +153,7 @@ func Parse(tag reflect.StructTag, kind Kind) (Tags, error) {
 	case t.Class == Reason && !t.Has(^(Required | Lower)): // a code stays a code in lower case
 	case kind&Text != 0 && t.Has(^Required) && t.Class != Kept && t.Class != Shown:
 		return t, fmt.Errorf("a string of the privacy class %s accepts only the rule 'required'", t.Class)
-	case t.Has(Zero) && !t.Has(Quantity):
+	case t.Has(Zero) && !t.Has(Quantity) && kind != Lines:
 		return t, errors.New("the rule zero needs the rule quantity: other numbers may be 0 anyway")
 	case t.Has(Unmeasured) && !t.Has(Negative):
 		return t, errors.New("the rule unmeasured needs the rule negative: other decimals may be 0 or 127 anyway")
