@@ -17,8 +17,30 @@ func MeansNotFound(reason string) bool {
 	return missingGoods.MatchString(wordJoiner.Replace(strings.ToLower(reason)))
 }
 
-// MeansDamaged reports whether the reason of a return is one of those of [MeansNotFound] which say that the goods are
-// there, but not fit to be sold.
+const damageWord = `(damage[ds]?|defect(s|ive)?|faulty|broken|cracked|torn|scratched|dented|stained|leaking|` +
+	`not working|dead on arrival|doa)`
+
+var (
+	caseChange = regexp.MustCompile(`([a-z])([A-Z])`)
+	separators = regexp.MustCompile(`[^a-z]+`)
+
+	// These match words in lower case, with one space between them.
+	damage       = regexp.MustCompile(`\b(item|product|sku|stock|inventory)?` + damageWord + `\b`)
+	deniedDamage = regexp.MustCompile(
+		`\b(no|not|non|never|neither|without|un) ((any|visible|visibly) )*` + damageWord + `( n?or ` + damageWord + `)*\b` +
+			`|\b` + damageWord + ` (free|none|no|false|not found)$`)
+	damagedBox = regexp.MustCompile(`\b(box|packaging) ` + damageWord + `\b|\b` + damageWord + ` (box|packaging)$`)
+)
+
+// MeansDamaged reports whether the reason of a return says that the goods are not fit to be sold: it has a word for
+// damage that is neither negated nor about the box. [MeansNotFound] is stricter, since a location may reject an order
+// for a broken printer.
 func MeansDamaged(reason string) bool {
-	return strings.HasSuffix(wordJoiner.Replace(strings.ToLower(reason)), "damaged") && MeansNotFound(reason)
+	if reason == "" {
+		return false
+	}
+	words := strings.ToLower(caseChange.ReplaceAllString(reason, "$1 $2"))
+	words = separators.ReplaceAllString(words, " ")
+	words = deniedDamage.ReplaceAllString(words, "")
+	return damage.MatchString(damagedBox.ReplaceAllString(words, ""))
 }
