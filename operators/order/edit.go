@@ -97,7 +97,7 @@ func (ed *editor) applyEdit(p *intake.Parked) error {
 	}
 	ed.head.Lines = int64(len(edits))
 	ed.reporter.noteCancellation(b.releaseBatch, b.unqueued, p.Time)
-	if !t.HasDestination(ed.head.Destination) {
+	if x := ed.head.ReadExtras(); !t.HasDestination(ed.head.Destination) || !t.HasDelivery(x.Pickup, x.Service) {
 		ed.reporter.counter.KeepArea(ed.c)
 	}
 	ed.watcher.notePromise(t.PromisedBy)

@@ -124,6 +124,9 @@ func (d *decision) rememberMove(m *orderrow.Move, reason string) {
 func (d *decision) settleStore(store string) {
 	x := d.head.EditExtras()
 	former := cmp.Or(x.Store, x.FormerStore)
+	if store != x.Store {
+		d.reporter.counter.KeepArea(d.c)
+	}
 	x.Store, x.FormerStore = store, ""
 	if former == "" || former == store || d.level < feature.Parcels || d.head.IsReservation() {
 		return

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/order/counting"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/money"
 	"anabranch.dev/operators/order/orderrow"
@@ -106,7 +107,8 @@ func (nt *notifier) notifyBuyer(lost []event.Line) {
 		}
 	}
 	e := &event.OrderDecided{Order: nt.c.Key(), Time: h.Placed, Source: b.Source, ID: b.ID, Channel: h.Channel, Location: h.Location,
-		Staff: h.Staff, Currency: h.Currency, Customer: b.Customer, PaymentToken: b.PaymentToken, Destination: h.Destination, KeepsBuyer: keeps}
+		Staff: h.Staff, Currency: h.Currency, Customer: b.Customer, PaymentToken: b.PaymentToken, KeepsBuyer: keeps}
+	e.Destination = counting.FindDestination(nt.c, h, nt.Locations)
 	for _, l := range nt.rows.ListLines(nil) {
 		one := event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice, Decimals: l.Decimals}
 		one.Quantity = l.Quantity - l.Failed
@@ -144,6 +146,9 @@ func (nt *notifier) newPurchase(b *Buyer, who []event.Identifier) *event.Activit
 	msg.Identifiers, msg.KeptByOrder = identity.StrongestFirst(who), true
 	f, lines := &msg.Fact, nt.rows.ListLines(nil)
 	f.Kind, f.Time, f.Source, f.ID, f.Order, f.Destination = factPlaced, h.Placed, b.Source, b.ID, nt.c.Key(), h.Destination
+	if h.Extras != nil {
+		f.Destination = counting.FindDestination(nt.c, h, nt.Locations)
+	}
 	f.Channel, f.Location, f.Staff, f.Currency, f.Items = h.Channel, h.Location, h.Staff, h.Currency, nt.items.Make(len(lines))
 	for i, l := range lines {
 		if l.Failed > 0 || l.Quantity <= 0 {

@@ -4,6 +4,7 @@ import (
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/operators/statistics/journal"
 )
 
@@ -11,10 +12,14 @@ import (
 // retailer without tiers stores nothing for them.
 func (k *Counter) FindArea(c operators.Context) journal.Area {
 	h := k.Rows.Head
-	if kept := h.ReadExtras().SalesArea; kept != 0 {
-		return journal.Area(kept - 1)
+	to := h.Destination
+	if x := h.Extras; x != nil {
+		if x.SalesArea != 0 {
+			return journal.Area(x.SalesArea - 1)
+		}
+		to = FindDestination(c, h, k.Writer.Locations)
 	}
-	if h.Destination == nil {
+	if to == nil {
 		return 0
 	}
 	if refreshes := k.Shared.CountRefreshes(); refreshes != k.refreshes {
@@ -24,7 +29,22 @@ func (k *Counter) FindArea(c operators.Context) journal.Area {
 	if !k.hasTiers {
 		return 0
 	}
-	return journal.NewArea(h.Destination.Lat, h.Destination.Lon)
+	return journal.NewArea(to.Lat, to.Lon)
+}
+
+// FindDestination returns where an order goes, or nil. A pickup without coordinates of its own goes to its store.
+func FindDestination(
+	c operators.Context, h *orderrow.Head, locations operators.Broadcast[event.Location],
+) *event.Destination {
+	to, name := h.Destination, h.ReadExtras().Store
+	if name == "" || to != nil && (to.Lat != 0 || to.Lon != 0) || c.Level() < feature.BrokenPromises {
+		return to
+	}
+	store := locations.Get(c, name)
+	if store == nil || store.Lat == 0 && store.Lon == 0 {
+		return to
+	}
+	return &event.Destination{Lat: store.Lat, Lon: store.Lon, Region: store.Region}
 }
 
 func (k *Counter) refreshTiers(c operators.Context) {
@@ -42,8 +62,8 @@ func (k *Counter) refreshTiers(c operators.Context) {
 	})
 }
 
-// KeepArea must precede a change of the destination. Once goods have shipped, their void or return must be counted
-// in the area of their sale.
+// KeepArea must precede a change of the destination or the pickup store. Once goods have shipped, their void or return
+// must be counted in the area of their sale.
 func (k *Counter) KeepArea(c operators.Context) {
 	if c.Level() >= feature.BrokenPromises && k.Rows.HasShipped() {
 		area := k.FindArea(c)

@@ -57,8 +57,8 @@ type Extras struct {
 	FormerStore string     `v:"former_store" since:"feature.Parcels" rare:"true"` // see [Head.LeaveStore]
 	Proration   *Proration `v:"proration" since:"feature.MinorUnits" rare:"true"`
 
-	// SalesArea is 1 more than the area in which reports count the order. It is set only if the destination has changed
-	// after a shipment.
+	// SalesArea is 1 more than the area in which reports count the order. It is set only if the destination or the
+	// delivery has changed after a shipment.
 	SalesArea int64 `v:"sales_area" since:"feature.BrokenPromises" rare:"true"`
 }
 
