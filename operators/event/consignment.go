@@ -17,7 +17,10 @@ type ConsignmentMoved struct {
 	Parts    []ConsignedPart `v:"parts"` // where the goods have left, or return to
 	Time     state.Time      `v:"time"`
 
-	Document string `v:"document" since:"feature.Parcels" rare:"true"` // of the shipment, when the goods are sent
+	Document string `v:"document" since:"feature.Parcels" rare:"true"` // of the shipment
+	Tracking uint64 `v:"tracking" since:"feature.Parcels" rare:"true"` // see [HashTracking]
+	// The earliest time at which the goods can have left, if no shipment was reported. Time is then the latest.
+	Earliest state.Time `v:"earliest" since:"feature.Parcels" rare:"true"`
 }
 
 // Steps of a consignment.
@@ -25,7 +28,14 @@ const (
 	ConsignmentSent    = "sent"
 	ConsignmentArrived = "arrived"
 	ConsignmentVoided  = "voided"
+
+	// These two move no goods, and have no claim.
+	ConsignmentNamed   = "named"   // goods that were sent without a document have got one
+	ConsignmentTracked = "tracked" // the goods with the document have got a tracking number
 )
+
+// HashTracking returns what an SKU may know of a tracking number. The erasure of a buyer does not reach SKUs.
+func HashTracking(number string) uint64 { return HashContent(nil, number) }
 
 // ConsignedPart is some units of a consignment.
 type ConsignedPart struct {

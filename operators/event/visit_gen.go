@@ -1451,20 +1451,20 @@ func (x *ConsignmentMoved) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).String(x.Order).Int(x.Claim).String(x.Step).String(x.Location).String(x.Pool).
 			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }).Int(int64(x.Time)))
-		if e.Level() >= feature.Parcels && (x.Document != "") {
-			e.End(e.Fields(1).String(x.Document))
+		if e.Level() >= feature.Parcels && (x.Document != "" || x.Tracking != 0 || x.Earliest != 0) {
+			e.End(e.Fields(3).String(x.Document).Uint(x.Tracking).Int(int64(x.Earliest)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Order).Int(&x.Claim).String(&x.Step).String(&x.Location).String(&x.Pool)
 		state.VisitStructs(v, "parts", &x.Parts)
 		d.Fields(1).Int((*int64)(&x.Time))
 		if d.Level() >= feature.Parcels && d.VisitsRare(false) {
-			d.Fields(1).String(&x.Document)
+			d.Fields(3).String(&x.Document).Uint(&x.Tracking).Int((*int64)(&x.Earliest))
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(43+len(x.Order)+len(x.Step)+len(x.Location)+len(x.Pool)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
-		if b.Level() >= feature.Parcels && (x.Document != "") {
-			b.Add(5 + len(x.Document))
+		if b.Level() >= feature.Parcels && (x.Document != "" || x.Tracking != 0 || x.Earliest != 0) {
+			b.Add(23 + len(x.Document))
 		}
 	} else {
 		v.String("order", &x.Order)
@@ -1474,8 +1474,10 @@ func (x *ConsignmentMoved) Visit(v state.Visitor) {
 		v.String("pool", &x.Pool)
 		state.VisitStructs(v, "parts", &x.Parts)
 		v.Time("time", &x.Time)
-		if v.Level() >= feature.Parcels && state.VisitsRare(v, x.Document != "") {
+		if v.Level() >= feature.Parcels && state.VisitsRare(v, x.Document != "" || x.Tracking != 0 || x.Earliest != 0) {
 			v.String("document", &x.Document)
+			v.Uint("tracking", &x.Tracking)
+			v.Time("earliest", &x.Earliest)
 		}
 	}
 }

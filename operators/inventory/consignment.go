@@ -1,6 +1,8 @@
 package inventory
 
 import (
+	"cmp"
+
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -19,6 +21,8 @@ func (o *Operator) moveConsignment(c operators.Context, e *event.ConsignmentMove
 	switch {
 	case e.Step == event.ConsignmentSent && t.Earmark == nil:
 		cs.sendGoods(t, e)
+	case e.Step == event.ConsignmentNamed || e.Step == event.ConsignmentTracked:
+		cs.addNumber(e)
 	case !isKnown || t.Earmark == nil:
 		return nil
 	case e.Step == event.ConsignmentArrived:
@@ -31,7 +35,7 @@ func (o *Operator) moveConsignment(c operators.Context, e *event.ConsignmentMove
 
 func (cs consigner) sendGoods(t Transfer, e *event.ConsignmentMoved) {
 	to, next := cs.resolveShelf(e.Location, e.Pool), t
-	next.Document, next.Known, next.Began = event.NameConsignment(e.Order, e.Claim), true, e.Time
+	next.Document, next.Known, next.Began = event.NameConsignment(e.Order, e.Claim), true, cmp.Or(e.Earliest, e.Time)
 	next.From, next.Location, next.Pool = e.Parts[0].From.Location, to.at.Location, to.at.Pool
 	next.Earmark = hold.NewEarmark(e)
 	isLinked, arrived := cs.c.Level() >= feature.Parcels, int64(0)
@@ -106,6 +110,9 @@ func (cs consigner) receiveUnreported(t Transfer, units int64, at state.Time) {
 	cs.noteArrival(&t, sh, units, at)
 	if t.Earmark == nil {
 		sh.row.NotFound = sh.row.NotFound.afterReceipt(units, at)
+	}
+	if t.Earmark != nil && cs.c.Level() >= feature.Parcels {
+		t.Arrived = at
 	}
 	cs.updateTransfer(t, func(t *Transfer) { t.Received, t.Scanned = t.Received+units, t.Scanned+units }, sh)
 	cs.followArrival(&t, sh, units)

@@ -347,6 +347,8 @@ type Transfer struct {
 	Began state.Time `v:"began" since:"feature.Lists" rare:"true"` // event time
 
 	Earmark *hold.Earmark `v:"earmark" since:"feature.ShipToStore" rare:"true"` // of a consignment
+	// When units of a consignment last arrived without a receipt, in event time.
+	Arrived state.Time `v:"arrived" since:"feature.Parcels" rare:"true"`
 }
 
 // Coming is how much of a transfer is still to come.

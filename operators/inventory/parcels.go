@@ -12,8 +12,8 @@ import (
 )
 
 // A store may report the goods of a consignment without naming its transfer, in a receipt with the number of the parcel
-// or of the order. This file attributes such units to the consignment, so that they are not added a second time when
-// the order is ready. The reports may arrive in any order.
+// or of the order, or with the tracking number. This file attributes such units to the consignment, so that they are
+// not added a second time when the order is ready. The reports may arrive in any order.
 
 // ParcelLink leads from a store and a number to a consignment.
 type ParcelLink struct {
@@ -53,8 +53,59 @@ func (cs consigner) linkParcel(e *event.ConsignmentMoved, t *Transfer) {
 		return
 	}
 	for _, number := range listNumbers(e) {
-		cs.o.parcels.Set(cs.c, operators.RowKey(t.Location, number, t.Document), ParcelLink{Transfer: t.Document})
+		cs.linkNumber(number, t)
 	}
+}
+
+func (cs consigner) linkNumber(number string, t *Transfer) {
+	cs.o.parcels.Set(cs.c, operators.RowKey(t.Location, number, t.Document), ParcelLink{Transfer: t.Document})
+}
+
+// nameTracking returns the number under which the hash of a tracking number is linked.
+func nameTracking(hash uint64) string { return "tracking " + operators.RowNumber(hash) }
+
+// addNumber gives consignments that were sent before a further number, and the receipts that already have it.
+func (cs consigner) addNumber(e *event.ConsignmentMoved) {
+	known, added := e.Order, e.Document
+	if e.Step == event.ConsignmentTracked {
+		known, added = cmp.Or(e.Document, e.Order), nameTracking(e.Tracking)
+	}
+	for _, t := range cs.listParcels(e.Location, known) {
+		if t.Earmark.Order != e.Order {
+			continue
+		}
+		to, next, number := cs.resolveShelf(t.Location, t.Pool), t, e.Document
+		cs.linkNumber(added, &t)
+		if e.Step == event.ConsignmentTracked {
+			number = cs.findTrackingNumber(e.Tracking, &t, to)
+		}
+		if number == "" {
+			continue
+		}
+		arrived := cs.adoptNumber(number, &next, to, t.countUnreceipted())
+		cs.updateTransfer(t, func(t *Transfer) { *t = next }, to)
+		cs.followArrival(&next, to, arrived)
+	}
+}
+
+// Limit (stock): Latest movements of a pickup store's stock pool that are searched for an earlier receipt under a
+// parcel's tracking number.
+// Beyond: The parcel is counted twice until the next stock count.
+const maxTrackedMovements = 100
+
+// findTrackingNumber returns the tracking number with a hash if a receipt on a shelf has it, or else "". Receipts are
+// stored by their number, so only the shelf's history can lead from the hash to them.
+func (cs consigner) findTrackingNumber(hash uint64, t *Transfer, sh *shelf) string {
+	since := t.Began - earliestReceipt
+	for m := range cs.o.Journal.WalkBack(cs.c, cs.accounts.OpenPage, sh.at, sh.row.journalHead(), maxTrackedMovements) {
+		if m.Booked < since {
+			break
+		}
+		if m.Change >= 0 && event.HashTracking(m.Document) == hash {
+			return m.Document
+		}
+	}
+	return ""
 }
 
 // limitMatches cuts a list that was read with one item more than [maxMatchedParcels].
@@ -105,7 +156,11 @@ func (cs consigner) receiveByNumber(e *event.StockReceived, content uint64) (mat
 	if number == "" || most <= 0 || named.Earmark != nil {
 		return 0
 	}
-	parcels := slices.DeleteFunc(cs.listParcels(e.Location, number), func(t Transfer) bool {
+	parcels := cs.listParcels(e.Location, number)
+	if len(parcels) == 0 {
+		parcels = cs.listParcels(e.Location, nameTracking(event.HashTracking(number)))
+	}
+	parcels = slices.DeleteFunc(parcels, func(t Transfer) bool {
 		return cs.c.EventTime() < t.Began-earliestReceipt
 	})
 	forLost := most
@@ -148,13 +203,21 @@ func (cs consigner) noteStrayReceipt(t *Transfer, sh *shelf, units int64, at sta
 func (cs consigner) adoptReceipts(e *event.ConsignmentMoved, t *Transfer, to *shelf) (arrived int64) {
 	arrived = cs.takeStrayReceipts(t.Document, t, to, t.Received)
 	for _, number := range listNumbers(e) {
-		adopted := cs.adoptSupplied(number, t, to, sumConsigned(e)-t.Received)
-		if number != t.Document {
-			adopted += cs.adoptTransferred(number, t, to, sumConsigned(e)-t.Received-adopted)
-		}
-		t.Received, arrived = t.Received+adopted, arrived+adopted
+		arrived += cs.adoptNumber(number, t, to, sumConsigned(e)-t.Received)
 	}
 	return arrived
+}
+
+// adoptNumber adopts up to some units of the receipts with a number. It returns those that had not arrived before.
+func (cs consigner) adoptNumber(number string, t *Transfer, to *shelf, most int64) (arrived int64) {
+	scanned := t.Scanned
+	adopted := cs.adoptSupplied(number, t, to, most)
+	if number != t.Document {
+		adopted += cs.adoptTransferred(number, t, to, most-adopted)
+	}
+	repeated := scanned - t.Scanned
+	t.Received += adopted - repeated
+	return adopted - repeated
 }
 
 // adoptSupplied adopts up to some units of the receipts that have a number as their document, and name no origin.
@@ -226,8 +289,19 @@ func (cs consigner) takeStrayReceipts(number string, t *Transfer, to *shelf, mos
 }
 
 // placeAdopted moves units that were received into a pool of the store to the shelf on which their order expects them.
+// Units that have also arrived without a receipt are on hand twice, so it takes those off instead.
 func (cs consigner) placeAdopted(t *Transfer, to *shelf, pool string, units int64, at state.Time) {
-	if from := cs.resolveShelf(to.at.Location, pool); from != to {
+	from := cs.resolveShelf(to.at.Location, pool)
+	if repeated := min(units, t.Scanned); repeated > 0 {
+		// The later report has doubled the units. A count after it has corrected that already.
+		why := journal.Cause{Kind: journal.Void, Document: t.Document}
+		cs.bookMovement(from, &cs.accounts.InTransit, -repeated, max(at, t.Arrived), why)
+		t.Scanned, units = t.Scanned-repeated, units-repeated
+	}
+	if units == 0 {
+		return
+	}
+	if from != to {
 		out := journal.Cause{Kind: journal.TransferOut, Document: t.Document, Detail: to.at.Location}
 		in := journal.Cause{Kind: journal.TransferIn, Document: t.Document}
 		cs.bookMovement(from, &cs.accounts.InTransit, -units, at, out)

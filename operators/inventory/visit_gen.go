@@ -1033,11 +1033,14 @@ func (x *Transfer) Visit(v state.Visitor) {
 		if e.Level() >= feature.Gates {
 			e.End(e.Fields(1).Int(x.Scanned))
 		}
-		if e.Level() >= feature.Lists && (x.From != "" || x.Began != 0 || x.Earmark != nil) {
+		if e.Level() >= feature.Lists && (x.From != "" || x.Began != 0 || x.Earmark != nil || x.Arrived != 0) {
 			e.End(e.Fields(2).String(x.From).Int(int64(x.Began)))
 		}
-		if e.Level() >= feature.ShipToStore && (x.Earmark != nil) {
+		if e.Level() >= feature.ShipToStore && (x.Earmark != nil || x.Arrived != 0) {
 			e.End(e.Fields(1).Optional(e, x.Earmark != nil, x.Earmark))
+		}
+		if e.Level() >= feature.Parcels && (x.Arrived != 0) {
+			e.End(e.Fields(1).Int(int64(x.Arrived)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.Document).Bool(&x.Known).String(&x.Location).String(&x.Pool).Int(&x.Sent).Int(&x.Received).Int(&x.Excess).Int((*int64)(&x.Arrives))
@@ -1050,16 +1053,22 @@ func (x *Transfer) Visit(v state.Visitor) {
 		if d.Level() >= feature.ShipToStore && d.VisitsRare(false) {
 			state.VisitOptional(v, "earmark", &x.Earmark)
 		}
+		if d.Level() >= feature.Parcels && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Arrived))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(52 + len(x.Document) + len(x.Location) + len(x.Pool))
 		if b.Level() >= feature.Gates {
 			b.Add(9)
 		}
-		if b.Level() >= feature.Lists && (x.From != "" || x.Began != 0 || x.Earmark != nil) {
+		if b.Level() >= feature.Lists && (x.From != "" || x.Began != 0 || x.Earmark != nil || x.Arrived != 0) {
 			b.Add(14 + len(x.From))
 		}
-		if b.Level() >= feature.ShipToStore && (x.Earmark != nil) {
+		if b.Level() >= feature.ShipToStore && (x.Earmark != nil || x.Arrived != 0) {
 			b.Add(5).AddStruct(x.Earmark != nil, x.Earmark)
+		}
+		if b.Level() >= feature.Parcels && (x.Arrived != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.String("document", &x.Document)
@@ -1073,12 +1082,15 @@ func (x *Transfer) Visit(v state.Visitor) {
 		if v.Level() >= feature.Gates {
 			v.Int("scanned", &x.Scanned)
 		}
-		if v.Level() >= feature.Lists && state.VisitsRare(v, x.From != "" || x.Began != 0 || x.Earmark != nil) {
+		if v.Level() >= feature.Lists && state.VisitsRare(v, x.From != "" || x.Began != 0 || x.Earmark != nil || x.Arrived != 0) {
 			v.String("from", &x.From)
 			v.Time("began", &x.Began)
 		}
-		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.Earmark != nil) {
+		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.Earmark != nil || x.Arrived != 0) {
 			state.VisitOptional(v, "earmark", &x.Earmark)
+		}
+		if v.Level() >= feature.Parcels && state.VisitsRare(v, x.Arrived != 0) {
+			v.Time("arrived", &x.Arrived)
 		}
 	}
 }

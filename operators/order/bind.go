@@ -110,7 +110,8 @@ func (o *Order) bindParts(a *Allocation) {
 		releaser: &o.releaser, consignments: &o.consignments, MoveGoods: a.MoveGoods, documents: a.documents}
 	o.returns = orderReturns{call: c, totals: &o.totals, notifier: &o.notifier, reporter: &o.reporter,
 		matcher: &o.matcher, returnBooker: &a.returnBooker}
-	o.shipmentLog = shipmentLog{call: c, shipmentList: &a.shipmentList, documentLog: &a.documentLog}
+	o.shipmentLog = shipmentLog{call: c, shipmentList: &a.shipmentList, documentLog: &a.documentLog,
+		consignments: &o.consignments}
 	o.shipping.shipmentLog, o.voider.shipmentLog = &o.shipmentLog, &o.shipmentLog
 	o.returns.parking, o.returns.returnList = &a.parking, &a.returnList
 	o.reallocator = reallocator{call: c, totals: &o.totals, changes: &o.changes, releaser: &o.releaser,

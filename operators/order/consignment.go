@@ -1,6 +1,7 @@
 package order
 
 import (
+	"maps"
 	"slices"
 
 	"anabranch.dev/internal/lib/feature"
@@ -50,12 +51,32 @@ func (b *consignmentBook) sendGoods(c operators.Context, k *packer, document str
 		if c.Level() >= feature.Parcels {
 			sent.Document = document
 		}
+		if k.isImplied {
+			sent.Earliest = b.rows.Head.Placed
+		}
 		b.Moved.Emit(c, sku, sent)
 	}
 	b.rows.Head.EditExtras().Consigned++
 	if k.isAwaited { // the goods count as picked, so that no edit moves them, and the store has yet to get them ready
 		calledAt := b.rows.ReadProgress(k.atStore.Location).ReadyAt // by which its promise counts only once
 		b.progress.Set(c, k.atStore.Location, orderrow.Progress{Attempt: b.rows.Head.Attempt, ReadyAt: calledAt})
+	}
+}
+
+// nameGoods tells the SKUs of a parcel the number that a late report has given it.
+func (b *consignmentBook) nameGoods(c operators.Context, parcel *orderrow.Shipment) {
+	b.tellSKUs(c, parcel, event.ConsignmentMoved{Step: event.ConsignmentNamed})
+}
+
+// trackGoods tells the SKUs of a parcel its tracking number, under which the store may book it in.
+func (b *consignmentBook) trackGoods(c operators.Context, parcel *orderrow.Shipment, number string) {
+	b.tellSKUs(c, parcel, event.ConsignmentMoved{Step: event.ConsignmentTracked, Tracking: event.HashTracking(number)})
+}
+
+func (b *consignmentBook) tellSKUs(c operators.Context, parcel *orderrow.Shipment, e event.ConsignmentMoved) {
+	e.Order, e.Location, e.Document = c.Key(), parcel.Store, parcel.Document
+	for _, sku := range slices.Sorted(maps.Keys(sumShipped(parcel.Lines))) {
+		b.Moved.Emit(c, sku, new(e))
 	}
 }
 

@@ -21,6 +21,7 @@ type packer struct {
 	unlost  []event.Line          // of that, what had failed
 
 	isAwaited bool // the order wants some of it
+	isImplied bool // by a collection; see latereport.go
 
 	book     *consignmentBook
 	shipment *intake.Parked

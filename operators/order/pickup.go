@@ -142,7 +142,7 @@ func (sh *shipping) applyCollection(p *intake.Parked) error {
 	}
 	if x := sh.head.ReadExtras(); p.Location == x.Store && len(p.Substitutes) == 0 && sh.rows.HasLeg(orderrow.ToBeSent) && !sh.rows.HasLeg(orderrow.OnItsWay, orderrow.AtStore) {
 		// The goods must have been sent, although nobody has said so.
-		if err := sh.sendToStore(&intake.Parked{Kind: intake.KindShipped, Time: p.Time}); err != nil {
+		if err := sh.sendToStore(&intake.Parked{Kind: intake.KindShipped, Time: p.Time, Collected: true}); err != nil {
 			return err
 		}
 	}

@@ -17,7 +17,8 @@ import (
 type shipmentLog struct {
 	*call
 	*shipmentList
-	documentLog *intake.DocumentLog
+	documentLog  *intake.DocumentLog
+	consignments *consignmentBook
 
 	lines []*orderrow.Line // memory that calls reuse
 }
@@ -77,21 +78,25 @@ func (lg *shipmentLog) noteOnlyParcel(p *intake.Parked, sent *releaseBatch) bool
 	return true
 }
 
-// findGoods returns the goods of the one standing shipment to the customer that has a number. It returns nil if there
-// is no such shipment, or if it is not known where all its goods have left.
-func (lg *shipmentLog) findGoods(document string) (goods []event.ChangedLine) {
+// findGoods returns the goods of the standing shipments to the customer that have a void's number. Of several, it takes
+// the only one from the void's location, or else all. It returns nil if there is none, or if it is not known where all
+// their goods have left.
+func (lg *shipmentLog) findGoods(void *intake.Parked) (goods []event.ChangedLine) {
 	if lg.level < feature.Parcels {
 		return nil
 	}
-	meant := lg.listStanding(document)
-	if len(meant) != 1 {
-		return nil
+	meant := lg.listStanding(void.Document)
+	isElsewhere := func(s storedShipment) bool { return !mayHaveLeft(&s.Shipment, void.Location) }
+	if there := slices.DeleteFunc(slices.Clone(meant), isElsewhere); len(there) == 1 {
+		meant = there
 	}
-	for _, l := range meant[0].Lines {
-		if orderrow.SumParts(l.Parts) != l.Quantity {
-			return nil
+	for _, s := range meant {
+		for _, l := range s.Lines {
+			if orderrow.SumParts(l.Parts) != l.Quantity {
+				return nil
+			}
+			goods = append(goods, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, Parts: l.Parts})
 		}
-		goods = append(goods, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, Parts: l.Parts})
 	}
 	return goods
 }
@@ -147,7 +152,7 @@ func (lg *shipmentLog) addReport(p *intake.Parked, s orderrow.Shipment) {
 	key := operators.RowKey(s.Document) + nameReport(p)
 	lg.storeShipment(storedShipment{key, s})
 	if p.HasTracking() {
-		lg.updateTracking(key, p)
+		lg.updateTracking(&storedShipment{key, s}, p)
 	}
 }
 
@@ -184,12 +189,12 @@ func (lg *shipmentLog) voidShipments(p *intake.Parked, voided []event.ChangedLin
 }
 
 // voidParcelsToStore marks the parcels of a void's number that are still on their way. It must precede the void.
-func (lg *shipmentLog) voidParcelsToStore(p *intake.Parked, book *consignmentBook) {
+func (lg *shipmentLog) voidParcelsToStore(p *intake.Parked) {
 	if lg.level < feature.Parcels {
 		return
 	}
 	prefix, isOnItsWay := operators.RowKey(p.Document), map[state.Time]bool{}
-	book.goods.Each(lg.c, prefix, func(_ string, g *consignedGoods) { isOnItsWay[g.Sent] = true })
+	lg.consignments.goods.Each(lg.c, prefix, func(_ string, g *consignedGoods) { isOnItsWay[g.Sent] = true })
 	for _, s := range lg.readShipments(lg.c, prefix) {
 		if s.State == event.ChangeSentToStore && isOnItsWay[s.At] {
 			lg.markVoided(s, p)

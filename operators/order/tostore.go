@@ -1,6 +1,7 @@
 package order
 
 import (
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
@@ -9,7 +10,7 @@ import (
 	"anabranch.dev/state"
 )
 
-// sendToStore books a shipment to the store of a pickup; see consignment.go.
+// sendToStore books a shipment to the store of a pickup; see consignment.go. If p is Collected, a collection implies it.
 func (sh *shipping) sendToStore(p *intake.Parked) error {
 	if len(p.Substitutes) > 0 {
 		return operators.Rejectf(CodeSubstituteInvalid, "send substitutes to the store with stock.transferred, and name them in order.collected")
@@ -18,10 +19,15 @@ func (sh *shipping) sendToStore(p *intake.Parked) error {
 	if err != nil {
 		return err
 	}
+	if handedOver := sh.findReportedGoods(p, lines, given); handedOver != nil {
+		sh.shipmentLog.addLateReport(p, handedOver)
+		return nil
+	}
 	store := sh.head.ReadExtras().Store
 	kept := max(sh.shared.load().policy.Allocation.ReservationTTL, 7*state.Day) // a short reservation must not end on the road
 	expires := max(operators.Present(sh.c)+kept, sh.head.PromisedBy+kept, sh.head.Expiry)
 	k := sh.newPacker(p, sh.Locations.Get(sh.c, store), expires)
+	k.isImplied = p.Collected && sh.level >= feature.Parcels
 	exceeded := k.packLines(lines, given)
 	switch {
 	case exceeded != 0:
@@ -50,7 +56,11 @@ func (sh *shipping) sendToStore(p *intake.Parked) error {
 		revived.addLine(l.Quantity, l.UnitPrice, l.Decimals)
 	}
 	revived.emit()
-	sh.shipmentLog.addParcelToStore(p, store, k.lines)
+	if k.isImplied {
+		sh.shipmentLog.addUnreported(p, store, k.lines)
+	} else {
+		sh.shipmentLog.addParcelToStore(p, store, k.lines)
+	}
 	sh.changes.publishChange(event.OrderChanged{Change: event.ChangeSentToStore, At: p.Time, Document: p.Document, Location: store,
 		Lines: k.lines, Transfer: event.NameConsignment(sh.c.Key(), k.atStore.Attempt)})
 	return sh.notifier.notifyCustomer(&intake.Parked{Time: sh.head.Placed, Document: p.Document + " adds"}, factPlaced, k.unlost)
@@ -58,6 +68,7 @@ func (sh *shipping) sendToStore(p *intake.Parked) error {
 
 // isConsignment reports whether the last shipment with a document went to the store.
 func (vd *voider) isConsignment(document string) (is bool) {
+	is = vd.shipmentLog.hasParcelToStore(document) // the history lacks a parcel that was reported after its collection
 	for _, e := range vd.changes.listEntries(document) {
 		is = e.Change == event.ChangeSentToStore || is && e.Change != event.ChangeShipped
 	}

@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
@@ -58,7 +59,7 @@ func (lg *shipmentLog) trackCumulative(p *intake.Parked) {
 
 func (lg *shipmentLog) trackParcel(p *intake.Parked) (hasChanged bool) {
 	if s := lg.findParcel(p, operators.RowKey(intake.TrimDocument(p.Document))); s != nil {
-		return lg.updateTracking(s.key, p)
+		return lg.updateTracking(s, p)
 	}
 	if !p.Cumulative {
 		return false
@@ -72,7 +73,7 @@ func (lg *shipmentLog) trackParcel(p *intake.Parked) (hasChanged bool) {
 	if known.Number != "" {
 		return false
 	}
-	return lg.updateTracking(s.key, p)
+	return lg.updateTracking(s, p)
 }
 
 // findParcel returns the latest shipment with a prefix that agrees with a report, or nil. A report from before a void
@@ -151,8 +152,8 @@ func (lg *shipmentLog) sumReported(p *intake.Parked) map[string]int64 {
 }
 
 // updateTracking gives each field the value of the latest report that has one. It reports whether a value has changed.
-func (lg *shipmentLog) updateTracking(key string, p *intake.Parked) (hasChanged bool) {
-	before, _ := lg.tracking.Get(lg.c, key)
+func (lg *shipmentLog) updateTracking(s *storedShipment, p *intake.Parked) (hasChanged bool) {
+	before, _ := lg.tracking.Get(lg.c, s.key)
 	t := before
 	if p.Carrier != "" && p.Time >= t.CarrierAt {
 		t.Carrier, t.CarrierAt = p.Carrier, p.Time
@@ -161,7 +162,10 @@ func (lg *shipmentLog) updateTracking(key string, p *intake.Parked) (hasChanged 
 		t.Number, t.NumberAt = p.TrackingNumber, p.Time
 	}
 	if t != before {
-		lg.tracking.Set(lg.c, key, t)
+		lg.tracking.Set(lg.c, s.key, t)
+	}
+	if t.Number != before.Number && s.State == event.ChangeSentToStore {
+		lg.consignments.trackGoods(lg.c, &s.Shipment, t.Number)
 	}
 	return t.Carrier != before.Carrier || t.Number != before.Number
 }

@@ -68,7 +68,7 @@ func (vd *voider) applyVoid(p *intake.Parked) (err error) {
 	}
 	vd.shipmentLog.storeImplied(p)
 	if vd.head.ReadExtras().Consigned > 0 && vd.isConsignment(p.Document) {
-		vd.shipmentLog.voidParcelsToStore(p, vd.consignments)
+		vd.shipmentLog.voidParcelsToStore(p)
 		return vd.voidConsignment(p)
 	}
 	shipped, substituted := vd.findShipment(p.Document)
@@ -213,9 +213,12 @@ func meansGoods(p *intake.Parked, lines []orderrow.Line, given []event.Line, goo
 			listed[l.SKU] += given[i].Quantity
 		}
 	}
-	shipped := convertLines(goods)
-	return (len(p.Lines) == 0 || maps.Equal(listed, sumShipped(shipped))) &&
-		(p.Location == "" || p.Location == orderrow.FindLocation(shipped))
+	return maps.Equal(listed, sumShipped(convertLines(goods))) && meansPlace(p, goods)
+}
+
+// meansPlace reports whether all of some goods have left the location that a void names, if it names one.
+func meansPlace(p *intake.Parked, goods []event.ChangedLine) bool {
+	return p.Location == "" || p.Location == orderrow.FindLocation(convertLines(goods))
 }
 
 // maxInferredAttempts bounds the decisions that a void reads.
@@ -247,6 +250,10 @@ func (vd *voider) mayHaveOtherShipments(document string) bool {
 // inferShipment works out a shipment that followed the decisions. Unless the order's list of shipments has its goods,
 // they are the void's lines, or all that has shipped, at the places that the decisions name.
 func (vd *voider) inferShipment(p *intake.Parked) (shipped []event.ChangedLine, err error) {
+	listed := vd.shipmentLog.findGoods(p)
+	if len(p.Lines) == 0 && listed != nil && meansPlace(p, listed) {
+		return listed, nil
+	}
 	if len(p.Lines) == 0 && vd.mayHaveOtherShipments(p.Document) {
 		return nil, operators.Rejectf(event.CodeMissing, "lines: the order may have had other shipments, so list what was in this one")
 	}
@@ -254,7 +261,7 @@ func (vd *voider) inferShipment(p *intake.Parked) (shipped []event.ChangedLine, 
 	if err != nil {
 		return nil, err
 	}
-	if listed := vd.shipmentLog.findGoods(p.Document); listed != nil && meansGoods(p, lines, given, listed) {
+	if listed != nil && meansGoods(p, lines, given, listed) {
 		return listed, nil
 	}
 	last := vd.head.Attempt

@@ -2,6 +2,7 @@ package journal
 
 import (
 	"fmt"
+	"iter"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/hold"
@@ -92,6 +93,23 @@ func (c cursor) String() string { return fmt.Sprintf(cursorFormat, c.Sequence, c
 func parseCursor(text string) (c cursor, isValid bool) {
 	_, err := fmt.Sscanf(text, cursorFormat, &c.Sequence, &c.Page, &c.OnHand)
 	return c, err == nil && c.Sequence > 0 && c.String() == text
+}
+
+// WalkBack yields up to limit of a shelf's movements, from its head backwards.
+func (j *Journal) WalkBack(r operators.Reader, open *Page, at hold.Place, head Head, limit int) iter.Seq[Movement] {
+	return func(yield func(Movement) bool) {
+		for left, from := limit, head; left > 0 && from.Sequence > 0; left-- {
+			page := j.findPage(r, open, from.Page)
+			if page == nil {
+				return
+			}
+			e, isFound := page.findEntry(at, from.Sequence)
+			if !isFound || !yield(e.Movement) {
+				return
+			}
+			from = Head{Sequence: e.Sequence - 1, Page: e.previousPage}
+		}
+	}
 }
 
 // readMovements returns up to limit movements of a shelf, from a cursor backwards. It reports false if the cursor is another shelf's.
