@@ -90,13 +90,13 @@ func (cs consigner) addNumber(e *event.ConsignmentMoved) {
 
 // Limit (stock): Latest movements of a pickup store's stock pool that are searched for an earlier receipt under a
 // parcel's tracking number.
-// Beyond: The parcel is counted twice until the next stock count.
+// Beyond (forgets parcel_receipt_search): If there is such a receipt, the parcel is counted twice until the next count.
 const maxTrackedMovements = 100
 
 // findTrackingNumber returns the tracking number with a hash if a receipt on a shelf has it, or else "". Receipts are
 // stored by their number, so only the shelf's history can lead from the hash to them.
 func (cs consigner) findTrackingNumber(hash uint64, t *Transfer, sh *shelf) string {
-	since := t.Began - earliestReceipt
+	since, searched := t.Began-earliestReceipt, 0
 	for m := range cs.o.Journal.WalkBack(cs.c, cs.accounts.OpenPage, sh.at, sh.row.journalHead(), maxTrackedMovements) {
 		if m.Booked < since {
 			break
@@ -104,6 +104,10 @@ func (cs consigner) findTrackingNumber(hash uint64, t *Transfer, sh *shelf) stri
 		if m.Change >= 0 && event.HashTracking(m.Document) == hash {
 			return m.Document
 		}
+		searched++
+	}
+	if searched == maxTrackedMovements {
+		operators.CountForgotten(cs.c, "parcel_receipt_search", 1)
 	}
 	return ""
 }

@@ -84,6 +84,21 @@ func TestSignsOfVoidsAndExchanges(t *testing.T) {
 	}
 }
 
+func TestRefundAtTheTillLeavesNoSpending(t *testing.T) {
+	for _, steps := range [][2]string{
+		{"buy bag@100 coupon@-20", "buy bag*-1@100 coupon@20"},
+		{"buy bag@100", "buy bag*-1@100 giftcard@100"},
+		{"buy bag@100", "buy bag*-1@100 voucher@100"},
+	} {
+		s := openMoneyShop(t, feature.Newest, 3, false)
+		s.tellDirective("product sku=giftcard without_stock=true")
+		s.tellDirective("clock +1s")
+		s.tellStep(steps[0])
+		s.tellStep(steps[1])
+		s.wantSums(steps[1], moneySums{"spent": 0})
+	}
+}
+
 func TestGoodwillRefundLowersSales(t *testing.T) {
 	for steps, want := range map[string]struct{ sold, returned state.Decimal }{
 		"buy bag@100; return refund@-20":                                {100, 20},
