@@ -340,7 +340,11 @@ func (o *Interactions) fillItems(c operators.Context, f *event.Fact, lines []eve
 	size := 0
 	for i := 0; i < len(lines); i++ {
 		l := &lines[i]
-		item := event.NewFactItem(l.SKU, event.WholeUnits(l.Quantity, l.Decimals), event.LineAmount(l), o.Products.Get(c, l.SKU))
+		product := o.Products.Get(c, l.SKU)
+		item := event.NewFactItem(l.SKU, event.WholeUnits(l.Quantity, l.Decimals), event.LineAmount(l), product)
+		if product != nil && product.WithoutStock { // other lines save the call for the level
+			item.MarkNonStock(c.Level(), product)
+		}
 		size += itemBytes + len(item.SKU) + len(item.Brand) + len(item.Category)
 		if size > maxItemsBytes && i > 0 {
 			return i

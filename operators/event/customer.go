@@ -3,6 +3,7 @@ package event
 import (
 	"strings"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 )
 
@@ -43,6 +44,8 @@ type Fact struct {
 
 	// Timezone is the IANA time zone of a click or a link. The profile keeps the newest one. The timeline omits it.
 	Timezone string `v:"timezone" since:"feature.CustomerZones" rare:"true"`
+	// True if the fact is about one line of an order or a sale, whose product is a non-stock product.
+	WithoutStock bool `v:"without_stock" since:"feature.EarnedValue" rare:"true"`
 }
 
 // FactItem is a line of an order or a sale.
@@ -52,6 +55,9 @@ type FactItem struct {
 	Category string        `v:"category"`
 	Quantity int64         `v:"quantity"`
 	Amount   state.Decimal `v:"amount"` // the value of the units
+
+	// True for a non-stock product, such as a fee, service or bag.
+	WithoutStock bool `v:"without_stock" since:"feature.EarnedValue" rare:"true"`
 }
 
 // NewFactItem returns the item for whole units of a product, which is nil if it is unknown. A discount is
@@ -66,6 +72,13 @@ func NewFactItem(sku string, units int64, amount state.Decimal, p *Product) Fact
 	return FactItem{SKU: sku, Brand: p.Brand, Category: p.Category, Quantity: units, Amount: amount}
 }
 
+// MarkNonStock sets WithoutStock from the item's product, which may be nil. A discount is never marked.
+func (x *FactItem) MarkNonStock(level uint8, p *Product) {
+	if p != nil && p.WithoutStock && x.Amount >= 0 && level >= feature.EarnedValue {
+		x.WithoutStock = true
+	}
+}
+
 // Goods yields the items of a fact or, if it has none, the one that it names itself.
 func (f *Fact) Goods(yield func(FactItem) bool) {
 	for i := range max(1, len(f.Items)) {
@@ -77,7 +90,8 @@ func (f *Fact) Goods(yield func(FactItem) bool) {
 
 func (f *Fact) itemAt(i int) FactItem {
 	if len(f.Items) == 0 {
-		return FactItem{SKU: f.SKU, Brand: f.Brand, Category: f.Category, Quantity: f.Quantity, Amount: f.Amount}
+		return FactItem{SKU: f.SKU, Brand: f.Brand, Category: f.Category, Quantity: f.Quantity, Amount: f.Amount,
+			WithoutStock: f.WithoutStock}
 	}
 	return f.Items[i]
 }
@@ -90,6 +104,7 @@ func (f *Fact) MayBeInStore() bool {
 // NarrowTo makes the fact one about a single item.
 func (f *Fact) NarrowTo(x FactItem) {
 	f.SKU, f.Brand, f.Category, f.Quantity, f.Amount, f.Items = x.SKU, x.Brand, x.Category, x.Quantity, x.Amount, nil
+	f.WithoutStock = x.WithoutStock
 }
 
 // Kinds of derived facts, with the fields that they set.

@@ -2104,8 +2104,11 @@ func (x *Fact) Visit(v state.Visitor) {
 			String(x.District).String(x.SKU).String(x.Brand).String(x.Category).Int(x.Quantity).Int(int64(x.Amount)).String(x.Currency).String(x.Staff).String(x.Order).
 			String(x.Receipt).String(x.Case).String(x.Campaign).String(x.Medium).String(x.Query).String(x.Reason).Int(x.Score).
 			Optional(e, x.Destination != nil, x.Destination).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).Int(int64(x.Ordered)))
-		if e.Level() >= feature.CustomerZones && (x.Timezone != "") {
+		if e.Level() >= feature.CustomerZones && (x.Timezone != "" || x.WithoutStock) {
 			e.End(e.Fields(1).String(x.Timezone))
+		}
+		if e.Level() >= feature.EarnedValue && (x.WithoutStock) {
+			e.End(e.Fields(1).Bool(x.WithoutStock))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(24).String(&x.Kind).Int((*int64)(&x.Time)).Int((*int64)(&x.Until)).String(&x.Source).String(&x.ID).String(&x.Channel).String(&x.Location).
@@ -2117,12 +2120,18 @@ func (x *Fact) Visit(v state.Visitor) {
 		if d.Level() >= feature.CustomerZones && d.VisitsRare(false) {
 			d.Fields(1).String(&x.Timezone)
 		}
+		if d.Level() >= feature.EarnedValue && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.WithoutStock)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(159+len(x.Kind)+len(x.Source)+len(x.ID)+len(x.Channel)+len(x.Location)+len(x.Zone)+len(x.District)+len(x.SKU)+len(x.Brand)+len(x.Category)+len(x.Currency)+
 			len(x.Staff)+len(x.Order)+len(x.Receipt)+len(x.Case)+len(x.Campaign)+len(x.Medium)+len(x.Query)+len(x.Reason)).AddStruct(x.Destination != nil, x.Destination).
 			AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] })
-		if b.Level() >= feature.CustomerZones && (x.Timezone != "") {
+		if b.Level() >= feature.CustomerZones && (x.Timezone != "" || x.WithoutStock) {
 			b.Add(5 + len(x.Timezone))
+		}
+		if b.Level() >= feature.EarnedValue && (x.WithoutStock) {
+			b.Add(1)
 		}
 	} else {
 		v.String("kind", &x.Kind)
@@ -2152,8 +2161,11 @@ func (x *Fact) Visit(v state.Visitor) {
 		state.VisitOptional(v, "destination", &x.Destination)
 		state.VisitStructs(v, "items", &x.Items)
 		v.Time("ordered", &x.Ordered)
-		if v.Level() >= feature.CustomerZones && state.VisitsRare(v, x.Timezone != "") {
+		if v.Level() >= feature.CustomerZones && state.VisitsRare(v, x.Timezone != "" || x.WithoutStock) {
 			v.String("timezone", &x.Timezone)
+		}
+		if v.Level() >= feature.EarnedValue && state.VisitsRare(v, x.WithoutStock) {
+			v.Bool("without_stock", &x.WithoutStock)
 		}
 	}
 }
@@ -2161,16 +2173,28 @@ func (x *Fact) Visit(v state.Visitor) {
 func (x *FactItem) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).String(x.SKU).String(x.Brand).String(x.Category).Int(x.Quantity).Int(int64(x.Amount)))
+		if e.Level() >= feature.EarnedValue && (x.WithoutStock) {
+			e.End(e.Fields(1).Bool(x.WithoutStock))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.SKU).String(&x.Brand).String(&x.Category).Int(&x.Quantity).Int((*int64)(&x.Amount))
+		if d.Level() >= feature.EarnedValue && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.WithoutStock)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(33 + len(x.SKU) + len(x.Brand) + len(x.Category))
+		if b.Level() >= feature.EarnedValue && (x.WithoutStock) {
+			b.Add(1)
+		}
 	} else {
 		v.String("sku", &x.SKU)
 		v.String("brand", &x.Brand)
 		v.String("category", &x.Category)
 		v.Int("quantity", &x.Quantity)
 		v.Decimal("amount", &x.Amount)
+		if v.Level() >= feature.EarnedValue && state.VisitsRare(v, x.WithoutStock) {
+			v.Bool("without_stock", &x.WithoutStock)
+		}
 	}
 }
 

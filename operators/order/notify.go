@@ -275,8 +275,10 @@ func (nt *notifier) joinLines(f *event.Fact, lines []event.Line) {
 }
 
 func (nt *notifier) itemOf(l *event.Line) event.FactItem {
-	amount := event.LineAmount(l)
-	return event.NewFactItem(l.SKU, event.WholeUnits(l.Quantity, l.Decimals), amount, nt.Products.Get(nt.c, l.SKU))
+	product := nt.Products.Get(nt.c, l.SKU)
+	item := event.NewFactItem(l.SKU, event.WholeUnits(l.Quantity, l.Decimals), event.LineAmount(l), product)
+	item.MarkNonStock(nt.level, product)
+	return item
 }
 
 // hasOutlivedBuyer reports whether a past order would have forgotten its buyer by a time, had it come as a live event.
