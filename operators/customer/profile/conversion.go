@@ -34,7 +34,8 @@ type DayConversion struct {
 	Returned state.Decimal        `v:"returned"`
 	Refunded state.Decimal        `v:"refunded"` // the part of Returned whose facts named their purchase
 
-	Discounted state.Decimal `v:"discounted" since:"feature.EarnedValue" rare:"true"` // as in [Purchase]
+	Discounted    state.Decimal `v:"discounted" since:"feature.EarnedValue" rare:"true"`      // as in [Purchase]
+	NonStockSpent state.Decimal `v:"non_stock_spent" since:"feature.EarnedValue" rare:"true"` // likewise
 }
 
 func (d *DayConversion) compareKey(o *DayConversion) int {
@@ -44,6 +45,7 @@ func (d *DayConversion) compareKey(o *DayConversion) int {
 func (d *DayConversion) mergeFrom(o *DayConversion) {
 	d.Spent, d.Returned, d.Refunded = saturatingAdd(d.Spent, o.Spent), saturatingAdd(d.Returned, o.Returned), saturatingAdd(d.Refunded, o.Refunded)
 	d.Discounted = saturatingAdd(d.Discounted, o.Discounted)
+	d.NonStockSpent = saturatingAdd(d.NonStockSpent, o.NonStockSpent)
 }
 
 // maxConversions is how many entries are kept. Those that lack a rate are never dropped.
@@ -150,6 +152,7 @@ func (d *DayConversion) HoldAmounts(f *event.Fact, r *ValueRules) {
 	d.Spent, d.Returned, d.Refunded = unconverted.Spent, unconverted.Returned, unconverted.FirstRefund
 	for i := range unconverted.Purchases {
 		d.Discounted = saturatingAdd(d.Discounted, unconverted.Purchases[i].Discounted)
+		d.NonStockSpent = saturatingAdd(d.NonStockSpent, unconverted.Purchases[i].NonStockSpent)
 	}
 }
 
@@ -170,7 +173,7 @@ func (d *DayConversion) ReleaseAmounts(level uint8, p, late *PartialProfile) {
 // takeAmounts empties the entry, and returns its converted amounts as a partial that fits the days and brands of p.
 func (d *DayConversion) takeAmounts(p *PartialProfile, most state.Decimal) *PartialProfile {
 	spent, refunded := d.Rate.ApplyUpTo(d.Spent, most), d.Rate.ApplyUpTo(d.Refunded, most)
-	discounted := d.Rate.ApplyUpTo(d.Discounted, most)
+	discounted, nonStock := d.Rate.ApplyUpTo(d.Discounted, most), d.Rate.ApplyUpTo(d.NonStockSpent, most)
 	late := &PartialProfile{Spent: spent, Returned: d.Rate.ApplyUpTo(d.Returned, most)}
 	if spent != 0 && slices.ContainsFunc(p.Days, func(x Days) bool { return x.countBetween(d.Day, d.Day+1) > 0 }) { // else a discount was taken back
 		late.Days, late.FirstSpent = []Days{daysWith(d.Day)}, spent
@@ -180,13 +183,13 @@ func (d *DayConversion) takeAmounts(p *PartialProfile, most state.Decimal) *Part
 	}
 	if spent != 0 || late.Returned != 0 {
 		late.Weeks = []Week{{Week: d.Day / daysPerWeek, Spent: spent, Refunded: refunded,
-			Exchanged: late.Returned - refunded, Discounted: discounted}}
+			Exchanged: late.Returned - refunded, Discounted: discounted, NonStockSpent: nonStock}}
 	}
 	// Only a day's sum of its purchases' amounts is ever read, so any of its brands can carry them.
 	if i := slices.IndexFunc(p.Purchases, func(x Purchase) bool { return x.Day == d.Day }); i >= 0 {
 		late.Purchases = []Purchase{{Day: d.Day, Brand: p.Purchases[i].Brand, Spent: spent, Refunded: refunded,
-			Discounted: discounted}}
+			Discounted: discounted, NonStockSpent: nonStock}}
 	}
-	d.Spent, d.Returned, d.Refunded, d.Discounted = 0, 0, 0, 0
+	d.Spent, d.Returned, d.Refunded, d.Discounted, d.NonStockSpent = 0, 0, 0, 0, 0
 	return late
 }

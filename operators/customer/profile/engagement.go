@@ -147,6 +147,9 @@ func (p *PartialProfile) addItem(f *event.Fact, item *event.FactItem, d engageme
 			p.Weeks = addEntry(p.Weeks, weekWithTillRefund(f, item, amount, level))
 		}
 	}
+	if item.WithoutStock {
+		p.addNonStock(f, item, d, amount)
+	}
 	if d == noEngagement {
 		return
 	}
@@ -228,7 +231,8 @@ type Week struct {
 	ExchangedUnits int64 `v:"exchanged_units" since:"feature.EarnedValue" rare:"true"`
 	ExchangeDays   int64 `v:"exchange_days" since:"feature.EarnedValue" rare:"true"`
 
-	Discounted state.Decimal `v:"discounted" since:"feature.EarnedValue" rare:"true"` // as in [Purchase]
+	Discounted    state.Decimal `v:"discounted" since:"feature.EarnedValue" rare:"true"`      // as in [Purchase]
+	NonStockSpent state.Decimal `v:"non_stock_spent" since:"feature.EarnedValue" rare:"true"` // likewise
 }
 
 const daysPerWeek = 7
@@ -262,12 +266,18 @@ func weekWithTillRefund(f *event.Fact, item *event.FactItem, amount state.Decima
 		if item.SKU == "" {
 			w.ExchangeDays |= moneyRefund
 		}
+		if item.WithoutStock {
+			w.ExchangeDays |= nonStockRefund
+		}
 	}
 	return w
 }
 
 // moneyRefund is the bit of [Week.ExchangeDays] for a refund without goods, which may stand for any number of units.
 const moneyRefund = unknownExchangeDay << 1
+
+// nonStockRefund is the bit of [Week.ExchangeDays] for the refund of a non-stock product.
+const nonStockRefund = moneyRefund << 1
 
 func (w *Week) compareKey(o *Week) int { return cmp.Compare(w.Week, o.Week) }
 
@@ -280,7 +290,10 @@ func (w *Week) mergeFrom(o *Week) {
 	w.Recommended += o.Recommended
 	w.Spent = saturatingAdd(w.Spent, o.Spent)
 	w.Refunded = saturatingAdd(w.Refunded, o.Refunded)
-	w.Discounted = saturatingAdd(w.Discounted, o.Discounted)
+	if o.Discounted|o.NonStockSpent != 0 {
+		w.Discounted = saturatingAdd(w.Discounted, o.Discounted)
+		w.NonStockSpent = saturatingAdd(w.NonStockSpent, o.NonStockSpent)
+	}
 	if o.Exchanged != 0 || o.ExchangeDays != 0 {
 		w.mergeExchanges(o)
 	}

@@ -30,7 +30,8 @@ import (
 // Few weeks have [Week.Exchanged], and rows of earlier levels have no place for it. A week that has it
 // stores Refunded with all bits inverted, and Exchanged as a tenth number. No refund is negative, so the
 // sign tells the two forms apart. In the same way, an inverted Exchanged is followed by ExchangedUnits and
-// ExchangeDays. A purchase or week that has Discounted stores Spent inverted, and ends with Discounted.
+// ExchangeDays. A purchase or week that has Discounted stores Spent inverted, and ends with Discounted. One that
+// has non-stock products does so too, but inverts Discounted, and adds NonStockSpent and NonStockUnits (0 in a week).
 //
 // Goods, [PackedGoods.Goods], are either no bytes or:
 //
@@ -77,22 +78,27 @@ func (p *PartialProfile) pack(b packer) packer {
 		if x := &p.Purchases[i]; x.packed != "" {
 			b = append(b, x.packed...)
 		} else {
-			b = b.addText(x.Brand).addNumbers(x.Day, int64(x.Last), x.Units, markSpent(x.Spent, x.Discounted),
-				int64(x.Refunded))
-			b = b.addDiscounted(x.Discounted)
+			hasTail := x.Discounted != 0 || x.hasNonStock()
+			b = b.addText(x.Brand).addNumbers(x.Day, int64(x.Last), x.Units, markSpent(x.Spent, hasTail), int64(x.Refunded))
+			if hasTail {
+				b = b.addTail(x.Discounted, x.NonStockSpent, x.NonStockUnits)
+			}
 		}
 	}
 	b = b.addLength(len(p.Weeks))
 	for i := range p.Weeks {
 		x := &p.Weeks[i]
-		spent := markSpent(x.Spent, x.Discounted)
+		hasTail := x.Discounted|x.NonStockSpent != 0
+		spent := markSpent(x.Spent, hasTail)
 		if x.Exchanged == 0 && x.ExchangeDays == 0 {
 			b = b.addNumbers(x.Week, x.Seen, x.Looked, x.Wanted, x.Visited, x.Tried, x.Recommended, spent, int64(x.Refunded))
 		} else { // a negative refund says that one more number follows
 			b = b.addNumbers(x.Week, x.Seen, x.Looked, x.Wanted, x.Visited, x.Tried, x.Recommended)
 			b = x.packExchanges(b.addNumbers(spent, int64(^x.Refunded)))
 		}
-		b = b.addDiscounted(x.Discounted)
+		if hasTail {
+			b = b.addTail(x.Discounted, x.NonStockSpent, 0)
+		}
 	}
 	b = b.addLength(len(p.Channels))
 	for _, x := range p.Channels {
@@ -170,23 +176,25 @@ func (p *PartialProfile) unpack(packed string) {
 		x.Brand = u.readText()
 		u.readNumbers(n[:5])
 		x.Day, x.Last, x.Units, x.Spent, x.Refunded = n[0], state.Time(n[1]), n[2], state.Decimal(n[3]), state.Decimal(n[4])
-		x.Discounted = 0
+		x.Discounted, x.NonStockSpent, x.NonStockUnits = 0, 0, 0
 		if x.Spent < 0 {
-			x.Spent, x.Discounted = ^x.Spent, u.readDiscounted()
+			x.Spent = ^x.Spent
+			x.Discounted, x.NonStockSpent, x.NonStockUnits = u.readTail()
 		}
 		x.packed = packedEntry(packed[from:u.at])
 	}
 	p.Weeks = readList(u, p.Weeks)
 	for i := range p.Weeks {
 		u.readNumbers(n[:9])
-		p.Weeks[i] = Week{n[0], n[1], n[2], n[3], n[4], n[5], n[6], state.Decimal(n[7]), state.Decimal(n[8]), 0, 0, 0, 0}
+		p.Weeks[i] = Week{n[0], n[1], n[2], n[3], n[4], n[5], n[6], state.Decimal(n[7]), state.Decimal(n[8]), 0, 0, 0, 0, 0}
 		w := &p.Weeks[i]
 		if w.Refunded < 0 {
 			w.Refunded = ^w.Refunded
 			w.unpackExchanges(u)
 		}
 		if w.Spent < 0 {
-			w.Spent, w.Discounted = ^w.Spent, u.readDiscounted()
+			w.Spent = ^w.Spent
+			w.Discounted, w.NonStockSpent, _ = u.readTail()
 		}
 	}
 	p.Channels = readList(u, p.Channels)
@@ -296,23 +304,27 @@ func (w *Week) unpackExchanges(u *unpacker) {
 	}
 }
 
-// markSpent inverts the spending of an entry that ends with its discounts.
-func markSpent(spent, discounted state.Decimal) int64 {
-	if discounted != 0 {
+// markSpent inverts the spending of an entry that has a tail, which holds its discounts and non-stock products.
+func markSpent(spent state.Decimal, hasTail bool) int64 {
+	if hasTail {
 		return int64(^spent)
 	}
 	return int64(spent)
 }
 
-func (b packer) addDiscounted(discounted state.Decimal) packer {
-	if discounted == 0 {
-		return b
+func (b packer) addTail(discounted, nonStockSpent state.Decimal, nonStockUnits int64) packer {
+	if nonStockSpent == 0 && nonStockUnits == 0 {
+		return b.addNumbers(int64(discounted))
 	}
-	return b.addNumbers(int64(discounted))
+	return b.addNumbers(int64(^discounted), int64(nonStockSpent), nonStockUnits)
 }
 
-func (u *unpacker) readDiscounted() state.Decimal {
-	var n [1]int64
-	u.readNumbers(n[:])
-	return state.Decimal(n[0])
+func (u *unpacker) readTail() (discounted, nonStockSpent state.Decimal, nonStockUnits int64) {
+	var n [3]int64
+	u.readNumbers(n[:1])
+	if n[0] < 0 {
+		n[0] = ^n[0]
+		u.readNumbers(n[1:])
+	}
+	return state.Decimal(n[0]), state.Decimal(n[1]), n[2]
 }

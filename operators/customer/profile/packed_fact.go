@@ -23,6 +23,9 @@ import (
 // Only a timeline needs the details, and it is read rarely. Journals are replayed for their goods far more
 // often, and the size lets that skip the second half unread. It has a fixed width because it is filled in
 // afterwards. lines is [event.Fact.CountLines], and quintiles is [ValueRules.priceQuintiles].
+//
+// A fact with a non-stock product stores lines with all bits inverted. Its goods then end with WithoutStock as a number
+// (0 or 1), first for the fact and then for each item.
 
 // FactBlock is facts that have left the journal.
 type FactBlock struct {
@@ -68,11 +71,18 @@ func AppendFacts(facts []event.Fact, packed string) []event.Fact {
 // addFact appends a fact with its [ValueRules.priceQuintiles], which a later policy could not tell. What
 // [Goods.addFact] needs comes first.
 func (b packer) addFact(f *event.Fact, quintiles string) packer {
-	b = b.addNumbers(int64(f.Time), f.Quantity, int64(f.CountLines())).addText(f.Kind).addText(f.SKU).addText(f.Brand).addText(f.Category).
+	lines := int64(f.CountLines())
+	if hasNonStockLine(f) {
+		lines = ^lines
+	}
+	b = b.addNumbers(int64(f.Time), f.Quantity, lines).addText(f.Kind).addText(f.SKU).addText(f.Brand).addText(f.Category).
 		addText(quintiles).addLength(len(f.Items))
 	for i := range f.Items {
 		x := &f.Items[i]
 		b = b.addText(x.SKU).addText(x.Brand).addText(x.Category).addNumbers(x.Quantity, int64(x.Amount))
+	}
+	if lines < 0 {
+		b = b.addNonStockMarks(f)
 	}
 	start, to := len(b), cmp.Or(f.Destination, nowhere)
 	b = append(b, 0, 0).addNumbers(int64(f.Until), int64(f.Amount), f.Score, int64(f.Ordered), countOf(f.Destination != nil), int64(to.Lat), int64(to.Lon)).
@@ -84,18 +94,49 @@ func (b packer) addFact(f *event.Fact, quintiles string) packer {
 
 var nowhere = &event.Destination{}
 
+func hasNonStockLine(f *event.Fact) bool {
+	for i := range f.Items {
+		if f.Items[i].WithoutStock {
+			return true
+		}
+	}
+	return f.WithoutStock
+}
+
+func (b packer) addNonStockMarks(f *event.Fact) packer {
+	b = b.addNumbers(countOf(f.WithoutStock))
+	for i := range f.Items {
+		b = b.addNumbers(countOf(f.Items[i].WithoutStock))
+	}
+	return b
+}
+
+func (u *unpacker) readNonStockMarks(f *event.Fact) {
+	var n [1]int64
+	u.readNumbers(n[:])
+	f.WithoutStock = n[0] != 0
+	for i := range f.Items {
+		u.readNumbers(n[:])
+		f.Items[i].WithoutStock = n[0] != 0
+	}
+}
+
 // readFactGoods reads a fact's kind, time and goods, in the memory of f's items. It returns the packed rest.
 func (u *unpacker) readFactGoods(f *event.Fact) (lines int64, quintiles, rest string) {
 	var n [3]int64
 	u.readNumbers(n[:])
-	f.Time, f.Quantity, lines = state.Time(n[0]), n[1], n[2]
+	f.Time, f.Quantity, lines, f.WithoutStock = state.Time(n[0]), n[1], n[2], false
 	f.Kind, f.SKU, f.Brand, f.Category, quintiles = u.readText(), u.readText(), u.readText(), u.readText(), u.readText()
 	f.Items = readList(u, f.Items)
 	for i := range f.Items {
 		x := &f.Items[i]
 		x.SKU, x.Brand, x.Category = u.readText(), u.readText(), u.readText()
 		u.readNumbers(n[:2])
-		x.Quantity, x.Amount = n[0], state.Decimal(n[1])
+		x.Quantity, x.Amount, x.WithoutStock = n[0], state.Decimal(n[1]), false
+	}
+	if lines < 0 {
+		lines = ^lines
+		u.readNonStockMarks(f)
 	}
 	start := u.at
 	u.at += int(u.packed[start]) | int(u.packed[start+1])<<8

@@ -73,6 +73,14 @@ func TestPackedLayouts(t *testing.T) {
 			01 00 000000 fffeffffffffffffff 02 03
 			01 00000000000000 fffeffffffffffffff fffeffffffffffffff 04 05
 			000000`},
+		{"non-stock products", (&PartialProfile{
+			Purchases: []Purchase{{Spent: 1, Refunded: 2, NonStockSpent: 3, NonStockUnits: 4}},
+			Weeks:     []Week{{Spent: 1, Discounted: 1, NonStockSpent: 5}},
+		}).pack(nil), `
+			00 000000 000000000000000000 0000000000000000 0000
+			01 00 000000 fffeffffffffffffff 02 ffffffffffffffffff 0304
+			01 00000000000000 fffeffffffffffffff 00 fffeffffffffffffff 0500
+			000000`},
 		{"goods", goods.pack(nil), "01 0161 0162 0163 01020304050607 01 0809  01 0163 01020304050607"},
 		{"fact", journal, factGoods + `
 			2900 04050607 010809

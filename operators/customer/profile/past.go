@@ -128,6 +128,8 @@ func (p *Past) recallPurchases(whole *PartialProfile) {
 			kept := &p.sum.Purchases[i]
 			x.Units, x.Spent, x.Refunded = x.Units-kept.Units, findMissing(x.Spent, kept.Spent), findMissing(x.Refunded, kept.Refunded)
 			x.Discounted = findMissing(x.Discounted, kept.Discounted)
+			x.NonStockSpent = findMissing(x.NonStockSpent, kept.NonStockSpent)
+			x.NonStockUnits -= kept.NonStockUnits
 		}
 		x.packed = ""
 		if x.Units != 0 || x.Spent|x.Refunded != 0 {
@@ -174,7 +176,7 @@ func (w *Week) subtract(o *Week) Week {
 		Visited: max(0, w.Visited-o.Visited), Tried: max(0, w.Tried-o.Tried), Recommended: max(0, w.Recommended-o.Recommended),
 		Spent: findMissing(w.Spent, o.Spent), Refunded: findMissing(w.Refunded, o.Refunded), Exchanged: findMissing(w.Exchanged, o.Exchanged),
 		ExchangedUnits: max(0, w.ExchangedUnits-o.ExchangedUnits), ExchangeDays: w.ExchangeDays &^ o.ExchangeDays,
-		Discounted: findMissing(w.Discounted, o.Discounted),
+		Discounted: findMissing(w.Discounted, o.Discounted), NonStockSpent: findMissing(w.NonStockSpent, o.NonStockSpent),
 	}
 }
 

@@ -24,6 +24,9 @@ type Purchase struct {
 
 	// Discounted is the part of both Spent and Refunded that was never paid; see [PartialProfile.addDiscount].
 	Discounted state.Decimal `v:"discounted" since:"feature.EarnedValue" rare:"true"`
+	// The parts of Spent and Units that are of non-stock products; see fee.go.
+	NonStockSpent state.Decimal `v:"non_stock_spent" since:"feature.EarnedValue" rare:"true"`
+	NonStockUnits int64         `v:"non_stock_units" since:"feature.EarnedValue" rare:"true"`
 
 	packed packedEntry
 }
@@ -54,6 +57,10 @@ func (x *Purchase) mergeFrom(o *Purchase) {
 	x.Units += o.Units
 	x.Spent, x.Refunded = saturatingAdd(x.Spent, o.Spent), saturatingAdd(x.Refunded, o.Refunded)
 	x.Discounted = saturatingAdd(x.Discounted, o.Discounted)
+	if o.hasNonStock() {
+		x.NonStockSpent = saturatingAdd(x.NonStockSpent, o.NonStockSpent)
+		x.NonStockUnits += o.NonStockUnits
+	}
 }
 
 func (x *Purchase) ageAndSize() (state.Time, int) { return state.Time(x.Day) * state.Day, len(x.Brand) }
@@ -63,7 +70,7 @@ func (p *PartialProfile) applyRefunds(r *ValueRules) *PartialProfile {
 	if p.Returned == 0 || r.level < feature.EarnedValue {
 		return p.dropRefunded()
 	}
-	return p.matchTillRefunds(&r.scale).dropRefundedWeeks(&r.scale).dropRefunded()
+	return p.matchTillRefunds(&r.scale).dropFeeDays(&r.scale).dropRefundedWeeks(&r.scale).dropRefunded()
 }
 
 // dropRefundedWeeks returns p without the days that are older than the kept purchases, in the weeks in which all their
@@ -79,8 +86,13 @@ func (p *PartialProfile) dropRefundedWeeks(scale *spendScale) *PartialProfile {
 			continue
 		}
 		from := p.Weeks[i].Week * daysPerWeek
-		spent, refunded := p.Weeks[i].sumUnlisted(p.findPurchases(from, daysPerWeek))
-		if refunded == 0 || !scale.isFee(findMissing(spent, refunded), spent) {
+		listed := p.findPurchases(from, daysPerWeek)
+		spent, refunded := p.Weeks[i].sumUnlisted(listed)
+		left := findMissing(spent, refunded)
+		if fee := p.Weeks[i].findUnlistedFee(listed, scale); refunded > fee { // or else the fee may be what was refunded
+			left = findMissing(left, fee)
+		}
+		if refunded == 0 || !scale.isFee(left, spent) {
 			continue
 		}
 		if rest == p {

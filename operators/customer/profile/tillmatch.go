@@ -41,6 +41,29 @@ func findExactLots(lots []lot, w *Week, units int64) (refunded []*lot, explained
 	return nil, 0
 }
 
+// findLotsOfGoods matches a week's refund with the lots as they are without their fees. It returns nil if none has a fee.
+func findLotsOfGoods(lots []lot, w *Week, units int64) (refunded []*lot, explained state.Decimal) {
+	if !slices.ContainsFunc(lots, func(l lot) bool { return l.fee.amount != 0 }) {
+		return nil, 0
+	}
+	goods := make([]lot, len(lots))
+	for i := range lots {
+		goods[i] = lots[i].subtractFee()
+		goods[i].whole = &lots[i]
+	}
+	refunded, explained = findExactLots(goods, w, units)
+	if refunded == nil {
+		refunded, explained = findRefundedLots(goods, w.Exchanged, units)
+	}
+	if refunded == nil {
+		refunded, explained = findLotsWithSum(goods, w.Exchanged)
+	}
+	for i := range refunded {
+		refunded[i] = refunded[i].whole
+	}
+	return refunded, explained
+}
+
 // findLotsWithSum returns the latest lots if they add up to exactly an amount, or else nil. It may leave out the newest
 // lot, which can be a bag that was bought beside the refund.
 func findLotsWithSum(lots []lot, amount state.Decimal) (refunded []*lot, sum state.Decimal) {

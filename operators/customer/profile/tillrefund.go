@@ -26,6 +26,8 @@ type lot struct {
 	paid      state.Decimal // likewise
 	left      state.Decimal // of paid, after the refunds that are matched so far
 	discount  state.Decimal // what the list prices were above paid
+	fee       keptFee       // the part of units, paid and left that a shop may keep when the goods come back
+	whole     *lot          // in a copy without the fee, the original
 
 	returnedUnits int64         // by the refunds that are matched so far
 	isExchange    bool          // a refund was paid on the lot's day
@@ -45,9 +47,9 @@ const (
 	believedGifts = 1
 )
 
-// takeAmount refunds as much of an amount as the lot has left, and returns the rest of the amount.
-func (l *lot) takeAmount(amount state.Decimal) state.Decimal {
-	taken := min(l.left, amount)
+// takeAmount refunds as much of an amount as the lot has left above a kept part, and returns the rest of the amount.
+func (l *lot) takeAmount(amount, kept state.Decimal) state.Decimal {
+	taken := min(max(0, l.left-kept), amount)
 	l.left -= taken
 	return amount - taken
 }
@@ -75,7 +77,7 @@ func (p *PartialProfile) matchTillRefunds(scale *spendScale) *PartialProfile {
 	matched := *p
 	matched.Weeks, matched.Purchases = slices.Clone(p.Weeks), slices.Clone(p.Purchases)
 	matched.deductReturnedDiscounts()
-	lots, giftsLeft := matched.listLots(), int64(believedGifts)
+	lots, giftsLeft := matched.listLots(scale), int64(believedGifts)
 	for i := range matched.Weeks {
 		w := &matched.Weeks[i]
 		if w.Exchanged != 0 {
@@ -116,7 +118,7 @@ func (p *PartialProfile) deductReturnedDiscounts() {
 }
 
 // listLots returns the spending of the kept weeks that is not refunded yet, oldest first. The lots point into p.
-func (p *PartialProfile) listLots() []lot {
+func (p *PartialProfile) listLots(scale *spendScale) []lot {
 	lots, later := make([]lot, 0, max(len(p.Weeks), len(p.Purchases))), p.Purchases
 	for i := range p.Weeks {
 		w := &p.Weeks[i]
@@ -124,7 +126,9 @@ func (p *PartialProfile) listLots() []lot {
 		_, later = cutPurchases(later, w.Week*daysPerWeek)
 		listed, later = cutPurchases(later, (w.Week+1)*daysPerWeek)
 		if spent, refunded := w.sumUnlisted(listed); spent > refunded {
-			lots = append(lots, lot{day: w.Week * daysPerWeek, paid: spent - refunded, left: spent - refunded})
+			paid := spent - refunded
+			fee := keptFee{amount: min(paid, w.findUnlistedFee(listed, scale))}
+			lots = append(lots, lot{day: w.Week * daysPerWeek, paid: paid, left: paid, fee: fee})
 		}
 		for len(listed) > 0 {
 			l := lot{day: listed[0].Day}
@@ -136,6 +140,7 @@ func (p *PartialProfile) listLots() []lot {
 				l.discount = saturatingAdd(l.discount, x.Discounted)
 			}
 			l.left = l.paid
+			l.fee, _ = findFee(l.purchases, scale)
 			if l.paid > 0 {
 				lots = append(lots, l)
 			}
@@ -154,7 +159,7 @@ func findLot(lots []lot, day int64) int {
 func matchWeek(lots []lot, w *Week, giftsLeft int64, scale *spendScale) (gifts int64) {
 	from, days := w.Week*daysPerWeek, int64(daysPerWeek)
 	if !w.hasLegacyRefunds() {
-		days = int64(bits.Len64(uint64(w.ExchangeDays &^ moneyRefund)))
+		days = int64(bits.Len64(uint64(w.ExchangeDays &^ (moneyRefund | nonStockRefund))))
 	}
 	lots = lots[:findLot(lots, from+days)]
 	sameWeek, units := lots[findLot(lots, from):], w.ExchangedUnits
@@ -162,6 +167,11 @@ func matchWeek(lots []lot, w *Week, giftsLeft int64, scale *spendScale) (gifts i
 		units += max(leastAssumedUnits, int64(len(sameWeek))+1) // one purchase can be from the week before
 	}
 	refunded, explained := findExactLots(lots, w, units)
+	keepsFees := false
+	if refunded == nil && w.ExchangeDays&nonStockRefund == 0 {
+		refunded, explained = findLotsOfGoods(lots, w, units)
+		keepsFees = refunded != nil
+	}
 	if refunded == nil {
 		refunded, explained = findRefundedLots(lots, w.Exchanged, units)
 	}
@@ -182,8 +192,15 @@ func matchWeek(lots []lot, w *Week, giftsLeft int64, scale *spendScale) (gifts i
 	rest := explained
 	for i := 0; i < len(refunded) && rest > 0; i++ {
 		l := refunded[i]
-		rest = l.takeAmount(rest)
-		returned := max(1, min(units, l.units-l.returnedUnits))
+		var kept keptFee
+		if keepsFees {
+			kept = l.fee
+		}
+		rest = l.takeAmount(rest, kept.amount)
+		if w.ExchangeDays&nonStockRefund != 0 {
+			l.fee = keptFee{} // what is left may be goods
+		}
+		returned := max(1, min(units, l.units-kept.units-l.returnedUnits))
 		l.returnedUnits, units = l.returnedUnits+returned, units-returned
 	}
 	for i := range sameWeek {
@@ -207,10 +224,8 @@ func (p *PartialProfile) bookRefund(l *lot, scale *spendScale) {
 	refund := PartialProfile{FirstRefundDay: state.Time(l.day) * state.Day, FirstRefund: amount}
 	p.FirstRefundDay, p.FirstRefund = firstRefund(p, &refund)
 	l.purchases[0].mergeFrom(&Purchase{Refunded: amount})
-	if l.isRefunded(scale) {
-		for i := range l.purchases {
-			l.purchases[i].Units, l.purchases[i].packed = 0, ""
-		}
+	if l.isRefunded(scale) || new(l.subtractFee()).isRefunded(scale) {
+		clearUnits(l.purchases)
 	} else if l.isUpgrade() {
 		p.removeTurnover(l, amount)
 	}

@@ -82,20 +82,20 @@ func (x *Conversions) Visit(v state.Visitor) {
 func (x *DayConversion) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Int(x.Day).String(x.Currency).Struct(e, &x.Rate).Int(int64(x.Spent)).Int(int64(x.Returned)).Int(int64(x.Refunded)))
-		if e.Level() >= feature.EarnedValue && (x.Discounted != 0) {
-			e.End(e.Fields(1).Int(int64(x.Discounted)))
+		if e.Level() >= feature.EarnedValue && (x.Discounted != 0 || x.NonStockSpent != 0) {
+			e.End(e.Fields(2).Int(int64(x.Discounted)).Int(int64(x.NonStockSpent)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).Int(&x.Day).String(&x.Currency)
 		state.VisitStruct(v, "rate", &x.Rate)
 		d.Fields(3).Int((*int64)(&x.Spent)).Int((*int64)(&x.Returned)).Int((*int64)(&x.Refunded))
 		if d.Level() >= feature.EarnedValue && d.VisitsRare(false) {
-			d.Fields(1).Int((*int64)(&x.Discounted))
+			d.Fields(2).Int((*int64)(&x.Discounted)).Int((*int64)(&x.NonStockSpent))
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(46+len(x.Currency)).AddStruct(true, &x.Rate)
-		if b.Level() >= feature.EarnedValue && (x.Discounted != 0) {
-			b.Add(9)
+		if b.Level() >= feature.EarnedValue && (x.Discounted != 0 || x.NonStockSpent != 0) {
+			b.Add(18)
 		}
 	} else {
 		v.Int("day", &x.Day)
@@ -104,8 +104,9 @@ func (x *DayConversion) Visit(v state.Visitor) {
 		v.Decimal("spent", &x.Spent)
 		v.Decimal("returned", &x.Returned)
 		v.Decimal("refunded", &x.Refunded)
-		if v.Level() >= feature.EarnedValue && state.VisitsRare(v, x.Discounted != 0) {
+		if v.Level() >= feature.EarnedValue && state.VisitsRare(v, x.Discounted != 0 || x.NonStockSpent != 0) {
 			v.Decimal("discounted", &x.Discounted)
+			v.Decimal("non_stock_spent", &x.NonStockSpent)
 		}
 	}
 }
@@ -126,11 +127,11 @@ func (x *Points) Visit(v state.Visitor) {
 func (x *Week) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).Int(x.Week).Int(x.Seen).Int(x.Looked).Int(x.Wanted).Int(x.Visited).Int(x.Tried).Int(x.Recommended).Int(int64(x.Spent)).Int(int64(x.Refunded)))
-		if e.Level() >= feature.TillReceipts && (x.Exchanged != 0 || x.ExchangedUnits != 0 || x.ExchangeDays != 0 || x.Discounted != 0) {
+		if e.Level() >= feature.TillReceipts && (x.Exchanged != 0 || x.ExchangedUnits != 0 || x.ExchangeDays != 0 || x.Discounted != 0 || x.NonStockSpent != 0) {
 			e.End(e.Fields(1).Int(int64(x.Exchanged)))
 		}
-		if e.Level() >= feature.EarnedValue && (x.ExchangedUnits != 0 || x.ExchangeDays != 0 || x.Discounted != 0) {
-			e.End(e.Fields(3).Int(x.ExchangedUnits).Int(x.ExchangeDays).Int(int64(x.Discounted)))
+		if e.Level() >= feature.EarnedValue && (x.ExchangedUnits != 0 || x.ExchangeDays != 0 || x.Discounted != 0 || x.NonStockSpent != 0) {
+			e.End(e.Fields(4).Int(x.ExchangedUnits).Int(x.ExchangeDays).Int(int64(x.Discounted)).Int(int64(x.NonStockSpent)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).Int(&x.Week).Int(&x.Seen).Int(&x.Looked).Int(&x.Wanted).Int(&x.Visited).Int(&x.Tried).Int(&x.Recommended).Int((*int64)(&x.Spent)).
@@ -139,15 +140,15 @@ func (x *Week) Visit(v state.Visitor) {
 			d.Fields(1).Int((*int64)(&x.Exchanged))
 		}
 		if d.Level() >= feature.EarnedValue && d.VisitsRare(false) {
-			d.Fields(3).Int(&x.ExchangedUnits).Int(&x.ExchangeDays).Int((*int64)(&x.Discounted))
+			d.Fields(4).Int(&x.ExchangedUnits).Int(&x.ExchangeDays).Int((*int64)(&x.Discounted)).Int((*int64)(&x.NonStockSpent))
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(81)
-		if b.Level() >= feature.TillReceipts && (x.Exchanged != 0 || x.ExchangedUnits != 0 || x.ExchangeDays != 0 || x.Discounted != 0) {
+		if b.Level() >= feature.TillReceipts && (x.Exchanged != 0 || x.ExchangedUnits != 0 || x.ExchangeDays != 0 || x.Discounted != 0 || x.NonStockSpent != 0) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.EarnedValue && (x.ExchangedUnits != 0 || x.ExchangeDays != 0 || x.Discounted != 0) {
-			b.Add(27)
+		if b.Level() >= feature.EarnedValue && (x.ExchangedUnits != 0 || x.ExchangeDays != 0 || x.Discounted != 0 || x.NonStockSpent != 0) {
+			b.Add(36)
 		}
 	} else {
 		v.Int("week", &x.Week)
@@ -159,13 +160,14 @@ func (x *Week) Visit(v state.Visitor) {
 		v.Int("recommended", &x.Recommended)
 		v.Decimal("spent", &x.Spent)
 		v.Decimal("undone", &x.Refunded)
-		if v.Level() >= feature.TillReceipts && state.VisitsRare(v, x.Exchanged != 0 || x.ExchangedUnits != 0 || x.ExchangeDays != 0 || x.Discounted != 0) {
+		if v.Level() >= feature.TillReceipts && state.VisitsRare(v, x.Exchanged != 0 || x.ExchangedUnits != 0 || x.ExchangeDays != 0 || x.Discounted != 0 || x.NonStockSpent != 0) {
 			v.Decimal("exchanged", &x.Exchanged)
 		}
-		if v.Level() >= feature.EarnedValue && state.VisitsRare(v, x.ExchangedUnits != 0 || x.ExchangeDays != 0 || x.Discounted != 0) {
+		if v.Level() >= feature.EarnedValue && state.VisitsRare(v, x.ExchangedUnits != 0 || x.ExchangeDays != 0 || x.Discounted != 0 || x.NonStockSpent != 0) {
 			v.Int("exchanged_units", &x.ExchangedUnits)
 			v.Int("exchange_days", &x.ExchangeDays)
 			v.Decimal("discounted", &x.Discounted)
+			v.Decimal("non_stock_spent", &x.NonStockSpent)
 		}
 	}
 }
@@ -446,18 +448,18 @@ func (x *PartialProfile) Visit(v state.Visitor) {
 func (x *Purchase) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Int(x.Day).String(x.Brand).Int(int64(x.Last)).Int(x.Units).Int(int64(x.Spent)).Int(int64(x.Refunded)))
-		if e.Level() >= feature.EarnedValue && (x.Discounted != 0) {
-			e.End(e.Fields(1).Int(int64(x.Discounted)))
+		if e.Level() >= feature.EarnedValue && (x.Discounted != 0 || x.NonStockSpent != 0 || x.NonStockUnits != 0) {
+			e.End(e.Fields(3).Int(int64(x.Discounted)).Int(int64(x.NonStockSpent)).Int(x.NonStockUnits))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).Int(&x.Day).String(&x.Brand).Int((*int64)(&x.Last)).Int(&x.Units).Int((*int64)(&x.Spent)).Int((*int64)(&x.Refunded))
 		if d.Level() >= feature.EarnedValue && d.VisitsRare(false) {
-			d.Fields(1).Int((*int64)(&x.Discounted))
+			d.Fields(3).Int((*int64)(&x.Discounted)).Int((*int64)(&x.NonStockSpent)).Int(&x.NonStockUnits)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(50 + len(x.Brand))
-		if b.Level() >= feature.EarnedValue && (x.Discounted != 0) {
-			b.Add(9)
+		if b.Level() >= feature.EarnedValue && (x.Discounted != 0 || x.NonStockSpent != 0 || x.NonStockUnits != 0) {
+			b.Add(27)
 		}
 	} else {
 		v.Int("day", &x.Day)
@@ -466,8 +468,10 @@ func (x *Purchase) Visit(v state.Visitor) {
 		v.Int("units", &x.Units)
 		v.Decimal("spent", &x.Spent)
 		v.Decimal("undone", &x.Refunded)
-		if v.Level() >= feature.EarnedValue && state.VisitsRare(v, x.Discounted != 0) {
+		if v.Level() >= feature.EarnedValue && state.VisitsRare(v, x.Discounted != 0 || x.NonStockSpent != 0 || x.NonStockUnits != 0) {
 			v.Decimal("discounted", &x.Discounted)
+			v.Decimal("non_stock_spent", &x.NonStockSpent)
+			v.Int("non_stock_units", &x.NonStockUnits)
 		}
 	}
 }
