@@ -133,6 +133,7 @@ func (b Basket) FindComponents(sent []event.Line) []bool {
 // NewRefundItem returns a returned line as the buyer's history gets it. p is nil for an unknown product.
 func NewRefundItem(level uint8, l *RefundLine, p *event.Product) event.FactItem {
 	item := event.NewFactItem(l.SKU, l.CountUndone(), l.Amount, p)
+	item.MarkNonStock(level, p)
 	if p != nil && level >= feature.MinorUnits { // a deduction counts for its product's brand, as in the sales reports
 		item.Brand = p.Brand
 	}
