@@ -86,9 +86,9 @@ func TestSignsOfVoidsAndExchanges(t *testing.T) {
 
 func TestRefundAtTheTillLeavesNoSpending(t *testing.T) {
 	for _, steps := range [][2]string{
-		{"buy bag@100 coupon@-20", "buy bag*-1@100 coupon@20"},
-		{"buy bag@100", "buy bag*-1@100 giftcard@100"},
-		{"buy bag@100", "buy bag*-1@100 voucher@100"},
+		{"buy bag@100 coupon@-20", "till bag*-1@100 coupon@20"},
+		{"buy bag@100", "till bag*-1@100 giftcard@100"},
+		{"buy bag@100", "till bag*-1@100 voucher@100"},
 	} {
 		s := openMoneyShop(t, feature.Newest, 3, false)
 		s.tellDirective("product sku=giftcard without_stock=true")

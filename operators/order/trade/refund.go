@@ -140,10 +140,10 @@ func ReadEarlyRefund(c operators.Context, products operators.Broadcast[event.Pro
 
 // MayBeDiscounts reports whether only its receipt can tell if a return is a credit note or reverses discounts. That
 // is so if no price is positive, and master data has none of the SKUs with a negative price. But beside unpriced goods,
-// a line is a discount if it has their SKU or the name of an amount.
+// a line is a discount if it has their SKU or the name of an amount, or if master data has those goods.
 func MayBeDiscounts(c operators.Context, products operators.Broadcast[event.Product], lines []event.Line) bool {
-	showsGoods := func(l event.Line) bool { return l.UnitPrice > 0 || l.UnitPrice < 0 && products.Get(c, l.SKU) != nil }
-	if c.Level() < feature.MinorUnits || !HasMinusSign(c.Level(), lines) || slices.ContainsFunc(lines, showsGoods) {
+	isClear := func(l event.Line) bool { return l.UnitPrice > 0 || products.Get(c, l.SKU) != nil }
+	if c.Level() < feature.MinorUnits || !HasMinusSign(c.Level(), lines) || slices.ContainsFunc(lines, isClear) {
 		return false
 	}
 	unpriced := indexPaidBack(lines)
