@@ -79,7 +79,7 @@ http: {tls: {cert_file: %s/http.pem, key_file: %[1]s/http.key}, auth: {tokens_fi
 	n.UseTLS(dir+"/http.pem", token)
 	n.AwaitOutput(`"msg":"output topics made","topics":\["shop.allocations"\]`)
 	n.AwaitOutput(`"msg":"input topics don't exist","topics":\["shop.sales"\]`)
-	n.AwaitOutput(`"msg":"ready"`)
+	n.AwaitOutput(`(?s)"msg":"output topics made".*"msg":"ready"`) // in this order
 	stock(n, "glasses-7", 3)
 	file := order(t, "W-1", "glasses-7")
 	placed := place(t, n, file)

@@ -40,6 +40,8 @@ type server struct {
 	admin     *kafka.Admin
 	node      *assembly.Node
 
+	isNewOnKafka bool // the node has no data yet, and the brokers have responded
+
 	audit       access.AuditFunc
 	credentials apiCredentials
 	hosts       []string // host names that the API answers to
@@ -132,6 +134,7 @@ func (s *server) run(ctx context.Context) (err error) {
 		"durability", cfg.Cluster.Durability, "clock", cfg.Cluster.Clock, "http", s.listener.Addr().String(), "peer", s.node.PeerAddr(),
 		"data", cfg.Node.Data, "version", s.blueprint.Version, "feature_level", core.Level)
 	logExposure(s.log, s.warnings)
+	s.createTopicsBeforeReady(ctx)
 	return runUntilStopped(ctx, s.node.Run, []task{s.serveAPI, s.credentials.keepCurrent, s.prepareTopics, s.logWhenReady}, func() { s.log.Info("stopping") })
 }
 

@@ -36,7 +36,33 @@ func (s *server) refuseUnfitKafka(ctx context.Context) error {
 	if errors.Is(err, connectors.ErrPermanent) {
 		return fmt.Errorf("kafka: %w", err)
 	}
+	s.isNewOnKafka = err == nil
 	return nil
+}
+
+// createTopicsBeforeReady lets consumers that wait for a new node's readiness find the output topics.
+func (s *server) createTopicsBeforeReady(ctx context.Context) {
+	if !s.isNewOnKafka {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, preflightTimeout)
+	defer cancel()
+	if err := s.createOutputTopics(ctx); err != nil {
+		s.log.Debug("the output topics cannot be created yet", "err", err) // prepareTopics retries, and reports the cause
+	}
+}
+
+func (s *server) listOutputTopics() []kafka.Topic {
+	return append(assembly.OutputTopics(s.node.Plan, s.node.Topics), listAuditTopics(s.cfg.HTTP.AuditTopic)...)
+}
+
+func (s *server) createOutputTopics(ctx context.Context) error {
+	required := slices.DeleteFunc(s.listOutputTopics(), func(t kafka.Topic) bool { return t.Optional })
+	made, err := s.admin.CreateMissing(ctx, required)
+	if len(made) > 0 {
+		s.log.Info("output topics made", "topics", made, "partitions", assembly.Partitions)
+	}
+	return err
 }
 
 // prepareTopics checks the brokers, creates missing output topics and checks all topics, as
@@ -63,23 +89,17 @@ func (s *server) prepareTopics(ctx context.Context) error {
 func (s *server) prepareTopicsOnce(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, topicsTimeout)
 	defer cancel()
-	topics, outputs := assembly.NamedTopics(s.node.Plan, s.node.Topics), assembly.OutputTopics(s.node.Plan, s.node.Topics)
-	audit := listAuditTopics(s.cfg.HTTP.AuditTopic)
-	topics, outputs = append(topics, audit...), append(outputs, audit...)
+	topics := append(assembly.NamedTopics(s.node.Plan, s.node.Topics), listAuditTopics(s.cfg.HTTP.AuditTopic)...)
 	if err := s.admin.CheckBrokers(ctx, topics); err != nil {
 		return err
 	}
-	made, err := s.admin.CreateMissing(ctx, slices.DeleteFunc(slices.Clone(outputs), func(t kafka.Topic) bool { return t.Optional }))
-	if len(made) > 0 {
-		s.log.Info("output topics made", "topics", made, "partitions", assembly.Partitions)
-	}
-	if err != nil {
+	if err := s.createOutputTopics(ctx); err != nil {
 		return err
 	}
 	if err := s.checkCompaction(ctx, topics); err != nil {
 		return err
 	}
-	return s.logWeaknesses(ctx, topics, outputs)
+	return s.logWeaknesses(ctx, topics, s.listOutputTopics())
 }
 
 // checkCompaction only warns of an optional topic, which may not be in use. Enabling such a topic checks it again.
