@@ -99,6 +99,27 @@ func TestRefundAtTheTillLeavesNoSpending(t *testing.T) {
 	}
 }
 
+func TestPurchaseBesideARefundIsNoStoreCredit(t *testing.T) {
+	for step, spent := range map[string]state.Decimal{
+		"till bag*-1@100 coat@100 fee@60":                  160,
+		"till bag*-1@100 voucher@40 voucher@40 voucher@40": 120,
+		"till bag*-1@100 coat@60 voucher@40":               60,
+	} {
+		s := tellSteps(t, false, "buy bag@100; "+step)
+		s.wantSums(step, moneySums{"spent": spent * state.One, "returned": 100 * state.One})
+		s.wantOnHand("bag", "S1", 100_000)
+	}
+}
+
+func TestEarlyReturnOfAnAmountCountsItsUnitsOnce(t *testing.T) {
+	s := openMoneyShop(t, feature.Newest, 3, false)
+	s.tellStep("return coat@100 voucher@30")
+	s.tellStep("buy coat@100 voucher@30")
+	want := tellSteps(t, false, "buy coat@100 voucher@30; return coat@100 voucher@30")
+	s.wantSums("an early return", moneySums{"returned": want.readSums()["returned"]})
+	s.wantReturnedUnits("an early return", 2)
+}
+
 func TestGoodwillRefundLowersSales(t *testing.T) {
 	for steps, want := range map[string]struct{ sold, returned state.Decimal }{
 		"buy bag@100; return refund@-20":                                {100, 20},

@@ -68,6 +68,7 @@ func (o *Sales) keepEarlyReturn(c operators.Context, e *ReturnClaimed, answer *R
 		operators.CountForgotten(c, "early_returns", 1)
 		return
 	}
+	trade.DropAmountUnits(c, o.Products, goods)
 	for i := range goods {
 		goods[i].Bundle = "" // a second SKU in each line might not fit into the row
 	}

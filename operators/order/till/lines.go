@@ -36,7 +36,12 @@ func (o *Sales) readSigns(c operators.Context, sent *event.SaleCompleted) *event
 	if void := trade.ReadVoid(c, o.Products, sent); void != sent {
 		return void
 	}
-	return trade.ReadReceiptRefund(c.Level(), sent)
+	return o.readRefund(c, sent)
+}
+
+// readRefund is readSigns for a receipt that is no void.
+func (o *Sales) readRefund(c operators.Context, sent *event.SaleCompleted) *event.SaleCompleted {
+	return trade.ReadReversedDiscounts(c, o.Products, trade.ReadReceiptRefund(c.Level(), sent))
 }
 
 // readAsBooked returns the lines of a resent receipt as the stored receipt has them. The receipt may have been booked

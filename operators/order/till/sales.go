@@ -140,7 +140,7 @@ func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
 	}
 	sent := e
 	if irregular {
-		e = trade.ReadReceiptRefund(c.Level(), e)
+		e = o.readRefund(c, e)
 	}
 	resolved, err := event.ResolveLines(c, o.Products, e.Lines, e.Currency)
 	booked, sells, unit := e, true, state.Decimal(0)

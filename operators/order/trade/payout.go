@@ -22,23 +22,44 @@ func sumReturned(lines []event.Line) (sum state.Decimal) {
 	return sum
 }
 
-// readReversedDiscounts gives a line that takes back a discount the signs of a returned discount.
-func readReversedDiscounts(e *event.SaleCompleted) *event.SaleCompleted {
-	returned, read := sumReturned(e.Lines), e
-	if returned == 0 {
+// sumSold returns the amount of the lines that have a positive quantity, apart for the chosen lines and the others.
+func sumSold(lines []event.Line, isChosen func(event.Line) bool) (chosen, others state.Decimal) {
+	for _, l := range lines {
+		switch {
+		case l.Quantity <= 0:
+		case isChosen(l):
+			chosen += event.LineAmount(&l)
+		default:
+			others += event.LineAmount(&l)
+		}
+	}
+	return chosen, others
+}
+
+// ReadReversedDiscounts gives the lines that take back a discount the signs of a returned discount. It applies only to
+// a receipt that pays money out. In any other receipt, such a line may be a voucher for the rest of the refund.
+func ReadReversedDiscounts(
+	c operators.Context, products operators.Broadcast[event.Product], e *event.SaleCompleted,
+) *event.SaleCompleted {
+	returned := sumReturned(e.Lines)
+	if returned == 0 || c.Level() < feature.MinorUnits {
 		return e
 	}
-	for i, l := range e.Lines {
-		if l.Quantity <= 0 || l.UnitPrice <= 0 || !namesNoGoods(l.SKU) || event.LineAmount(&l) >= returned/2 {
-			continue
-		}
-		if read == e {
-			read = new(*e)
-			read.Lines = slices.Clone(e.Lines)
-		}
-		read.Lines[i].Quantity, read.Lines[i].UnitPrice = -l.Quantity, -l.UnitPrice
+	isAmount := func(l event.Line) bool {
+		return l.Quantity > 0 && l.UnitPrice > 0 && namesNoGoods(l.SKU) && mayBeVoucher(products.Get(c, l.SKU))
 	}
-	return read
+	reversed, bought := sumSold(e.Lines, isAmount)
+	if reversed == 0 || reversed >= returned/2 || reversed+bought >= returned {
+		return e
+	}
+	read := *e
+	read.Lines = slices.Clone(e.Lines)
+	for i, l := range e.Lines {
+		if isAmount(l) {
+			read.Lines[i].Quantity, read.Lines[i].UnitPrice = -l.Quantity, -l.UnitPrice
+		}
+	}
+	return &read
 }
 
 // DropStoreCredit returns a receipt without the lines that pay its refund as store credit. The customer has bought
@@ -51,13 +72,12 @@ func DropStoreCredit(
 		return e
 	}
 	isCredit := func(l event.Line) bool {
-		if !l.IsSold() || event.LineAmount(&l) < returned/2 || event.LineAmount(&l) > returned {
-			return false
-		}
 		p := products.Get(c, l.SKU)
-		return mayBeVoucher(p) && (p != nil || namesNoGoods(l.SKU))
+		return l.Quantity > 0 && l.UnitPrice > 0 && mayBeVoucher(p) && (p != nil || namesNoGoods(l.SKU))
 	}
-	if !slices.ContainsFunc(e.Lines, isCredit) {
+	// Credit can pay only the part of the refund that buys nothing else. A small amount is more likely a fee.
+	credit, bought := sumSold(e.Lines, isCredit)
+	if left := returned - bought; credit == 0 || credit > left || credit < left/2 {
 		return e
 	}
 	read := *e

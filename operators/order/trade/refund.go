@@ -193,9 +193,6 @@ func DropAmountUnits(c operators.Context, products operators.Broadcast[event.Pro
 // ReadReceiptRefund is for a receipt with lines whose quantity and price are both negative. Such a line takes a discount
 // back if goods come back beside it, or if the receipt has given that discount. Otherwise it is the goods that come back.
 func ReadReceiptRefund(level uint8, e *event.SaleCompleted) *event.SaleCompleted {
-	if level >= feature.MinorUnits {
-		e = readReversedDiscounts(e)
-	}
 	if level < feature.SignedRefunds || !slices.ContainsFunc(e.Lines, func(l event.Line) bool { return l.Quantity < 0 && l.UnitPrice < 0 }) {
 		return e
 	}
@@ -252,7 +249,7 @@ func CheckDeductions(c operators.Context, products operators.Broadcast[event.Pro
 		if _, isSold := skus[l.SKU]; isSold || l.UnitPrice >= 0 {
 			continue
 		}
-		if c.Level() >= feature.MinorUnits && namesRefund(l.SKU) { // it must not pass for a discount
+		if c.Level() >= feature.MinorUnits && strings.EqualFold(l.SKU, "refund") { // it must not pass for a discount
 			return operators.Rejectf(CodeLineUnknown,
 				"line %d: SKU %q was not sold; to refund an amount, send it in a separate return in the sale's currency",
 				l.Line, l.SKU)
