@@ -48,8 +48,9 @@ var remnants = []remnant{
 	{text: "waiting list for reminders", kind: customerID, content: []string{"inventory/watchers"}},
 	{text: "sourced for the first time", kind: pseudonym, content: []string{"allocation/buyers"}, lifetime: state.Minute},
 	{text: "employee's own", kind: pseudonym, content: []string{"reference/indexed", "reference/broadcast:staff", "reference/broadcast:owners"}},
-	{text: "person's orders"}, // this and the next seven name nobody
+	{text: "person's orders"}, // this and the next eight name nobody
 	{text: "[Tracking numbers]"},
+	{text: "Hashes of the tracking numbers"},
 	{text: "[brands]"},
 	{text: "[imported]"},
 	{text: "[stock history]"},

@@ -159,7 +159,8 @@ func (c *cluster) startNode(i int) {
 	m.lives++
 	l := &life{Node: n, number: m.lives, done: make(chan error, 1)}
 	l.ctx, l.cancel = context.WithCancel(context.Background())
-	api := httpapi.Config{Cluster: n, Plan: cfg.Plan, Features: retailapi.Features(), Decoder: cfg.Decoder, Encoder: cfg.Encoder, Version: "test"}
+	api := httpapi.Config{Cluster: n, Plan: cfg.Plan, Features: retailapi.Features(), Decoder: cfg.Decoder,
+		Encoder: cfg.Encoder.(httpapi.RecordEncoder), Version: "test"}
 	if l.handler, err = httpapi.New(api); err != nil {
 		c.t.Fatal(err)
 	}
