@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/engine/core/internal/agenda"
 	"anabranch.dev/engine/core/internal/duetime"
 	"anabranch.dev/engine/core/internal/keymeta"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 )
 
@@ -57,7 +58,7 @@ func (t *timers) appendReminded(due []*dueTimer) []*dueTimer {
 		if !t.placement.servesShard(r.Cell.Shard) {
 			// A shard that is moving may yet be served here. One that has left has reminders in its new group.
 			if m := t.placement.moves[r.Cell.Shard]; m != nil && m.Phase != PhaseSweeping {
-				t.agenda.Park(r)
+				t.parkReminder(r)
 			}
 			continue
 		}
@@ -79,6 +80,16 @@ func (t *timers) appendReminded(due []*dueTimer) []*dueTimer {
 		t.reminded = list
 	}
 	return due
+}
+
+// parkReminder keeps a reminder until its shard has moved.
+func (t *timers) parkReminder(r agenda.Reminder) {
+	if t.level >= feature.ParkedReminders {
+		// Replicas may have kept different reminders of the cell, which differ only in their due times. The agenda
+		// would store that time, although it never reads it.
+		r.Due = 0
+	}
+	t.agenda.Park(r)
 }
 
 const maxReusedReminders = 4096

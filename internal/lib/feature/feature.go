@@ -300,6 +300,7 @@ const (
 	OptimalSplits    = 8 // the split of an order is found by a bounded search among all locations
 	PackedLanes      = 8 // the counters of the lanes between shards share rows, which makes messages between groups cheaper
 	Parcels          = 8 // an order lists its shipments and returns
+	ParkedReminders  = 8 // all replicas store the same row for a timer that comes due while its shard is moving
 	PlainTexts       = 8 // some stored texts, such as the details of dead letters, have clearer wording
 	PurchaseSteps    = 8 // customers with many recent purchases are merged, split and erased in short steps
 	Recipients       = 8 // chosen identifiers are stored encrypted, and appear on the records about their customer
