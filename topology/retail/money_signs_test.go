@@ -87,6 +87,8 @@ func TestSignsOfVoidsAndExchanges(t *testing.T) {
 func TestRefundAtTheTillLeavesNoSpending(t *testing.T) {
 	for _, steps := range [][2]string{
 		{"buy bag@100 coupon@-20", "till bag*-1@100 coupon@20"},
+		{"buy bag@100 coupon@-20", "till bag*-1@100 coupon@20 voucher@80"},
+		{"buy bag@100 coupon@-20", "till bag*-1@100 coupon*-1@-20 voucher@80"},
 		{"buy bag@100", "till bag*-1@100 giftcard@100"},
 		{"buy bag@100", "till bag*-1@100 voucher@100"},
 	} {
@@ -109,6 +111,11 @@ func TestPurchaseBesideARefundIsNoStoreCredit(t *testing.T) {
 		s.wantSums(step, moneySums{"spent": spent * state.One, "returned": 100 * state.One})
 		s.wantOnHand("bag", "S1", 100_000)
 	}
+}
+
+func TestVoucherForTheRestOfADiscountedRefund(t *testing.T) {
+	const steps = "buy bag@100 coupon@-20; till bag*-1@100 coupon*-1@-20 coat@50 voucher@30"
+	tellSteps(t, false, steps).wantSums(steps, moneySums{"spent": 50 * state.One, "returned": 80 * state.One})
 }
 
 func TestEarlyReturnOfAnAmountCountsItsUnitsOnce(t *testing.T) {

@@ -12,14 +12,15 @@ import (
 // Beside returned goods, a line with a positive amount need not be a purchase. A small amount may take back the coupon
 // of those goods, and a large amount may pay their refund as store credit.
 
-// sumReturned returns the amount of the lines that have a negative quantity and a positive price.
+// sumReturned returns the amount of the returned goods, less their returned discounts.
 func sumReturned(lines []event.Line) (sum state.Decimal) {
-	for i := range lines {
-		if l := &lines[i]; l.Quantity < 0 && l.UnitPrice > 0 {
-			sum += event.Amount(l.UnitPrice, -l.Quantity, l.Decimals)
+	for _, l := range lines {
+		if l.Quantity < 0 {
+			l.Quantity = -l.Quantity
+			sum += event.LineAmount(&l)
 		}
 	}
-	return sum
+	return max(0, sum)
 }
 
 // sumSold returns the amount of the lines that have a positive quantity, apart for the chosen lines and the others.
@@ -48,14 +49,17 @@ func ReadReversedDiscounts(
 	isAmount := func(l event.Line) bool {
 		return l.Quantity > 0 && l.UnitPrice > 0 && namesNoGoods(l.SKU) && mayBeVoucher(products.Get(c, l.SKU))
 	}
-	reversed, bought := sumSold(e.Lines, isAmount)
+	// A large amount is store credit, which pays the refund out instead of money.
+	isDiscount := func(l event.Line) bool { return isAmount(l) && event.LineAmount(&l) < returned/2 }
+	_, bought := sumSold(e.Lines, isAmount)
+	reversed, _ := sumSold(e.Lines, isDiscount)
 	if reversed == 0 || reversed >= returned/2 || reversed+bought >= returned {
 		return e
 	}
 	read := *e
 	read.Lines = slices.Clone(e.Lines)
 	for i, l := range e.Lines {
-		if isAmount(l) {
+		if isDiscount(l) {
 			read.Lines[i].Quantity, read.Lines[i].UnitPrice = -l.Quantity, -l.UnitPrice
 		}
 	}
