@@ -138,3 +138,18 @@ func TestPackedFactsKeepNonStockMarks(t *testing.T) {
 		}
 	}
 }
+
+// One of two fees was refunded earlier. The till's refund of the goods must still be deducted in full.
+func TestRefundedFeeKeepsNoPartOfALaterRefund(t *testing.T) {
+	r := rules()
+	facts := slices.Concat(factList{withNonStock(tillReceipt(0, 48), 5, 8)},
+		namePurchase(withNonStock(tillRefund(1), 8), 0), factList{tillRefund(8, 48)})
+	if got := profile.BuildProfile("c", []*profile.PartialProfile{partial(r, facts...)}, on(40), r); got.Purchases != 0 {
+		t.Errorf("%d purchase days; want 0", got.Purchases)
+	}
+	named := slices.Concat(facts[:len(facts)-1], namePurchase(tillRefund(8, 48), 0))
+	got, want := valueAtLastFact(facts, r, r).Value.Terms.Behaviour, valueAtLastFact(named, r, r).Value.Terms.Behaviour
+	if got != want {
+		t.Errorf("behaviour = %s; want %s, as for a refund that names its purchase", got, want)
+	}
+}

@@ -41,7 +41,8 @@ func findExactLots(lots []lot, w *Week, units int64) (refunded []*lot, explained
 	return nil, 0
 }
 
-// findLotsOfGoods matches a week's refund with the lots as they are without their fees. It returns nil if none has a fee.
+// findLotsOfGoods matches a week's refund with the lots as they are without their fees. It returns nil if none has
+// a fee, or if they do not cover the whole refund.
 func findLotsOfGoods(lots []lot, w *Week, units int64) (refunded []*lot, explained state.Decimal) {
 	if !slices.ContainsFunc(lots, func(l lot) bool { return l.fee.amount != 0 }) {
 		return nil, 0
@@ -57,6 +58,9 @@ func findLotsOfGoods(lots []lot, w *Week, units int64) (refunded []*lot, explain
 	}
 	if refunded == nil {
 		refunded, explained = findLotsWithSum(goods, w.Exchanged)
+	}
+	if explained < w.Exchanged { // the whole lots may cover the rest, and a fee may have been refunded before
+		return nil, 0
 	}
 	for i := range refunded {
 		refunded[i] = refunded[i].whole
