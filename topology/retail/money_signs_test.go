@@ -89,6 +89,7 @@ func TestRefundAtTheTillLeavesNoSpending(t *testing.T) {
 		{"buy bag@100 coupon@-20", "till bag*-1@100 coupon@20"},
 		{"buy bag@100 coupon@-20", "till bag*-1@100 coupon@20 voucher@80"},
 		{"buy bag@100 coupon@-20", "till bag*-1@100 coupon*-1@-20 voucher@80"},
+		{"buy bag@100", "till bag*-1@100 voucher@60 voucher@40"},
 		{"buy bag@100", "till bag*-1@100 giftcard@100"},
 		{"buy bag@100", "till bag*-1@100 voucher@100"},
 	} {

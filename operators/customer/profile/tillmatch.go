@@ -42,7 +42,7 @@ func findExactLots(lots []lot, w *Week, units int64) (refunded []*lot, explained
 }
 
 // findLotsOfGoods matches a week's refund with the lots as they are without their fees. It returns nil if none has
-// a fee, or if they do not cover the whole refund.
+// a fee, or if the refund is neither a lot's price nor fully covered.
 func findLotsOfGoods(lots []lot, w *Week, units int64) (refunded []*lot, explained state.Decimal) {
 	if !slices.ContainsFunc(lots, func(l lot) bool { return l.fee.amount != 0 }) {
 		return nil, 0
@@ -53,13 +53,15 @@ func findLotsOfGoods(lots []lot, w *Week, units int64) (refunded []*lot, explain
 		goods[i].whole = &lots[i]
 	}
 	refunded, explained = findExactLots(goods, w, units)
+	isExact := refunded != nil
 	if refunded == nil {
 		refunded, explained = findRefundedLots(goods, w.Exchanged, units)
 	}
 	if refunded == nil {
 		refunded, explained = findLotsWithSum(goods, w.Exchanged)
 	}
-	if explained < w.Exchanged { // the whole lots may cover the rest, and a fee may have been refunded before
+	// The whole lots may cover the rest, since a fee may have been refunded before.
+	if !isExact && w.Exchanged-explained >= roundingError {
 		return nil, 0
 	}
 	for i := range refunded {

@@ -38,7 +38,7 @@ func sumSold(lines []event.Line, isChosen func(event.Line) bool) (chosen, others
 }
 
 // ReadReversedDiscounts gives the lines that take back a discount the signs of a returned discount. It applies only to
-// a receipt that pays money out. In any other receipt, such a line may be a voucher for the rest of the refund.
+// a receipt that pays out money or store credit. In any other receipt, such a line may be a voucher for the rest of the refund.
 func ReadReversedDiscounts(
 	c operators.Context, products operators.Broadcast[event.Product], e *event.SaleCompleted,
 ) *event.SaleCompleted {
@@ -50,10 +50,16 @@ func ReadReversedDiscounts(
 		return l.Quantity > 0 && l.UnitPrice > 0 && namesNoGoods(l.SKU) && mayBeVoucher(products.Get(c, l.SKU))
 	}
 	// A large amount is store credit, which pays the refund out instead of money.
-	isDiscount := func(l event.Line) bool { return isAmount(l) && event.LineAmount(&l) < returned/2 }
-	_, bought := sumSold(e.Lines, isAmount)
+	creditSKUs := map[string]bool{}
+	for _, l := range e.Lines {
+		if isAmount(l) && event.LineAmount(&l) >= returned/2 {
+			creditSKUs[l.SKU] = true
+		}
+	}
+	isDiscount := func(l event.Line) bool { return isAmount(l) && !creditSKUs[l.SKU] }
+	amounts, bought := sumSold(e.Lines, isAmount)
 	reversed, _ := sumSold(e.Lines, isDiscount)
-	if reversed == 0 || reversed >= returned/2 || reversed+bought >= returned {
+	if reversed == 0 || reversed >= returned/2 || reversed+bought >= returned || amounts+bought > returned {
 		return e
 	}
 	read := *e
