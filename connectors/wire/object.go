@@ -113,6 +113,10 @@ func (tx *txn) decodePayload(k *kind) operators.Event {
 			value.Visit(verbatimReader{in})
 		} else if p, ok := value.(*event.Product); ok {
 			productReader{in}.readProduct(p)
+		} else if l, ok := value.(*event.Location); ok {
+			displayNameReader{in}.readRecord(l, &l.Name)
+		} else if employee, ok := value.(*event.Staff); ok {
+			displayNameReader{in}.readRecord(employee, &employee.Name)
 		} else {
 			value.Visit(in)
 			if in.code != "" {

@@ -162,11 +162,14 @@ type ReferrerNamed struct {
 	Customer string `v:"customer"` // the referrer's customer id
 }
 
-// TrimToLevel lets employees be described during an upgrade, while nothing is credited to a department.
+// TrimToLevel lets employees be described during an upgrade, without the fields that earlier releases ignored.
 func (e *Staff) TrimToLevel(level uint64) state.Visitable {
 	trimmed := *e
 	if level < feature.Credits {
 		trimmed.Department = ""
+	}
+	if level < feature.DisplayNames {
+		trimmed.Name = ""
 	}
 	return &trimmed
 }

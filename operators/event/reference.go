@@ -9,7 +9,7 @@ import (
 type Location struct {
 	_ operators.Input `type:"location"`
 
-	Location string `v:"location" privacy:"shown" rules:"id,key"` // the location's name
+	Location string `v:"location" privacy:"shown" rules:"id,key"` // the location's id, which other events reference
 	// The owner, for the `allocation` policy's `franchises` rules; empty for the retailer itself.
 	Owner string `v:"owner" privacy:"kept"`
 	// The type of location. A `web` location raises an alert when an SKU sells out.
@@ -53,6 +53,9 @@ type Location struct {
 
 	// Up to 16 location groups that the location belongs to, such as `north` or `ships-online`.
 	Groups []string `v:"groups" privacy:"kept" since:"feature.LocationGroups" rare:"true"`
+
+	// The display name, at most 1,024 bytes.
+	Name string `v:"name" privacy:"kept" since:"feature.DisplayNames" rare:"true"`
 }
 
 // ProductDescribed ("product.described", reference data → SKU) signals a changed product. Its
@@ -151,6 +154,9 @@ type Staff struct {
 	// The department that the employee's sales are attributed to; default: `location`. See
 	// docs/reference/features/attribution.md#accounts.
 	Department string `v:"department" privacy:"kept" rules:"key" since:"feature.Credits" rare:"true"`
+
+	// The display name, at most 1,024 bytes. It is personal data; see docs/operate/privacy.md#staff-names.
+	Name string `v:"name" privacy:"kept" since:"feature.DisplayNames" rare:"true"`
 }
 
 // Reader ("reader") assigns an RFID reader's antenna to a location and zone.

@@ -14,28 +14,34 @@ import (
 // Lists implements [operators.Lister]. An item is the record that is in force.
 func (o *Operator) Lists() []operators.List {
 	const location = operators.FilterLocation
+	locations := listRecords(o, "locations", "Stores, warehouses and web shops", "location/", o.Locations, []string{"kind", "city", "format", "owner"},
+		func(e *event.Location) []string { return []string{e.Kind, e.City, e.Format, e.Owner} })
+	staff := listRecords(o, "staff", "Employees, omitting their personal devices and cards", "staff/", o.StaffList, []string{location, "role", "manager"},
+		func(e *event.Staff) []string {
+			e.Own = nil
+			return []string{e.Location, e.Role, e.Manager}
+		})
 	return []operators.List{
-		listRecords(o, "locations", "Stores, warehouses and web shops", "location/", o.Locations, []string{"kind", "city", "format", "owner"},
-			func(e *event.Location) []string { return []string{e.Kind, e.City, e.Format, e.Owner} }),
+		addNameSearch(locations, "the location's name"),
 		o.listProducts(),
 		listRecords(o, "readers", "The antennas of RFID readers", "reader/", o.Readers, []string{location, "role"},
 			func(e *event.Reader) []string { return []string{e.Location, cmp.Or(e.Role, "shelf")} }),
-		listRecords(o, "staff", "Employees, omitting their personal devices and cards", "staff/", o.StaffList, []string{location, "role", "manager"},
-			func(e *event.Staff) []string {
-				e.Own = nil
-				return []string{e.Location, e.Role, e.Manager}
-			}),
+		addNameSearch(staff, "the employee's name"),
 	}
 }
 
-// filterOfNames searches the names of products.
+// filterOfNames searches the names of products, locations and employees.
 const filterOfNames = "words"
 
 func (o *Operator) listProducts() operators.List {
 	l := listRecords(o, "products", "Products", "product/", o.Products, []string{"brand", "category", "gtin", "style"},
 		func(e *event.Product) []string { return []string{e.Brand, e.Category, e.GTIN, e.Style} })
+	return addNameSearch(l, "the product name or variant")
+}
+
+func addNameSearch(l operators.List, searched string) operators.List {
 	l.Filters = append(l.Filters, operators.Filter{Name: filterOfNames, SplitTerms: splitSearch,
-		Help: "words or word prefixes that must all occur in the product name or variant, in any case and order"})
+		Help: "words or word prefixes that must all occur in " + searched + ", in any case and order"})
 	return l
 }
 
@@ -65,9 +71,9 @@ func listRecords[E any](o *Operator, name, help, prefix string, p operators.Publ
 		}
 		if product, isProduct := any(record).(*event.Product); isProduct {
 			tenant.TagProduct(to, product.SKU, product.Brand)
-			for _, term := range listTerms(product) {
-				operators.TagTerm(to, filterOfNames, term)
-			}
+		}
+		for _, term := range listTerms(record) {
+			operators.TagTerm(to, filterOfNames, term)
 		}
 		to.Show(any(record).(state.Visitable))
 	}

@@ -52,14 +52,43 @@ func checkNaming(e *event.Product) error {
 	return nil
 }
 
-// NamesQuestion asks what some SKUs are called. Any key answers it, from feature.ProductNames on.
-type NamesQuestion struct {
-	SKUs []string `v:"skus"`
+// checkDisplayName checks the name of a location or an employee. It does not quote the name, which may be personal data.
+func checkDisplayName(kind, id, name string) error {
+	if len(name) > event.MaxDisplayNameBytes {
+		return rejectInvalid("%s %s: its name has %d bytes, at most %d; shorten the name",
+			operators.Public(kind), id, len(name), event.MaxDisplayNameBytes)
+	}
+	return nil
 }
 
-// NamesAnswer has those of the SKUs that have a name, a style or a variant.
+// NamesQuestion asks what some SKUs, locations and employees are called. Any key answers it, from feature.ProductNames on.
+type NamesQuestion struct {
+	SKUs []string `v:"skus"`
+
+	Locations []string `v:"locations" since:"feature.DisplayNames" rare:"true"`
+	Staff     []string `v:"staff" since:"feature.DisplayNames" rare:"true"`
+}
+
+// NamesAnswer has those of the SKUs that have a name, a style or a variant, and the locations and employees that
+// have a name.
 type NamesAnswer struct {
 	Products []NamedProduct `v:"products"`
+
+	Locations []NamedLocation `v:"locations" since:"feature.DisplayNames" rare:"true"`
+	Staff     []NamedEmployee `v:"staff" since:"feature.DisplayNames" rare:"true"`
+}
+
+// NamedLocation is what a location is called.
+type NamedLocation struct {
+	Location string `v:"location"`
+	Name     string `v:"name"`
+}
+
+// NamedEmployee is what an employee is called, and where they work.
+type NamedEmployee struct {
+	Staff    string `v:"staff"`
+	Location string `v:"location"`
+	Name     string `v:"name"`
 }
 
 // NamedProduct is what an SKU is called, and whose it is.
@@ -76,6 +105,16 @@ func (o *Operator) answerNames(r operators.Reader, q *NamesQuestion) (*NamesAnsw
 	for _, sku := range q.SKUs {
 		if p := o.Products.Get(r, sku); p != nil && (p.Name != "" || p.Style != "" || len(p.Variant) > 0) {
 			answer.Products = append(answer.Products, NamedProduct{SKU: sku, Brand: p.Brand, Name: p.Name, Style: p.Style, Variant: p.Variant})
+		}
+	}
+	for _, id := range q.Locations {
+		if l := o.Locations.Get(r, id); l != nil && l.Name != "" {
+			answer.Locations = append(answer.Locations, NamedLocation{Location: id, Name: l.Name})
+		}
+	}
+	for _, id := range q.Staff {
+		if e := o.StaffList.Get(r, id); e != nil && e.Name != "" {
+			answer.Staff = append(answer.Staff, NamedEmployee{Staff: id, Location: e.Location, Name: e.Name})
 		}
 	}
 	return answer, nil

@@ -74,7 +74,7 @@ func checkLocation(e *event.Location) error {
 			return rejectInvalid("location %s: pool %q is empty or there twice", e.Location, p)
 		}
 	}
-	return nil
+	return checkDisplayName("location", e.Location, e.Name)
 }
 
 // maxWarrantyDays are 100 years.
@@ -158,7 +158,7 @@ func checkStaff(e *event.Staff) error {
 	if len(e.Own) > maxOwn {
 		return rejectInvalid("staff %s: %d own devices and cards, at most %d", e.Staff, len(e.Own), maxOwn)
 	}
-	return nil
+	return checkDisplayName("staff", e.Staff, e.Name)
 }
 
 // Roles of what an antenna looks at.

@@ -49,7 +49,7 @@ func splitRuns(text string) (runs [][]rune) {
 	return runs
 }
 
-// splitSearch returns the terms that a product needs for a search to find it.
+// splitSearch returns the terms that a record needs for a search to find it.
 func splitSearch(search string) (terms []string) {
 	for _, run := range splitRuns(foldText(search)) {
 		if !isUnspaced(run[0]) || len(run) == 1 {
@@ -63,12 +63,23 @@ func splitSearch(search string) (terms []string) {
 	return terms
 }
 
-// listTerms returns the terms of a product's name and variant, each once.
-func listTerms(p *event.Product) (terms []string) {
-	if p.Name == "" && len(p.Variant) == 0 {
-		return nil
+// listTerms returns the terms of a record's name, and of a product's variant, each once.
+func listTerms(record any) []string {
+	switch r := record.(type) {
+	case *event.Product:
+		if r.Name != "" || len(r.Variant) > 0 {
+			return splitName(r.Name + " " + event.FormatVariant(r.Variant))
+		}
+	case *event.Location:
+		return splitName(r.Name)
+	case *event.Staff:
+		return splitName(r.Name)
 	}
-	for field := range strings.FieldsSeq(foldText(p.Name + " " + event.FormatVariant(p.Variant))) {
+	return nil
+}
+
+func splitName(name string) (terms []string) {
+	for field := range strings.FieldsSeq(foldText(name)) {
 		runs := splitRuns(field)
 		if len(runs) > 1 && !strings.ContainsFunc(field, isUnspaced) {
 			runs = append(runs, slices.Concat(runs...)) // "T-shirt" is also searched as "tshirt"

@@ -96,7 +96,7 @@ func (a *importAPI) decodeRow(in *importbody.ImportRow, keepsFormerPseudonyms bo
 			return row.refuse(codeNotImportable, e.Type+" can't be imported; send it as a live event")
 		}
 		// Replies are found by the id, and timelines show it. It is made of pseudonyms, so it tells nothing.
-		content, err := wire.MarshalJSON(a.trimProduct(e.Payload.Value))
+		content, err := wire.MarshalJSON(a.trimNames(e.Payload.Value))
 		if err != nil {
 			return row.refuse(problem.CodeInternal, err.Error())
 		}
@@ -208,12 +208,20 @@ func (a *importAPI) mayNeedRecount(eventType string) bool {
 	return ok && levels.ReadLevel() >= feature.HistoryCounts
 }
 
-// trimProduct returns what the cluster keeps of a product, and any other payload as it is. If dropped names counted
-// for a row's id, the import that brings them after the upgrade would be taken for a repeat.
-func (a *importAPI) trimProduct(payload state.Visitable) state.Visitable {
-	product, isProduct := payload.(*event.Product)
-	if levels, ok := a.Cluster.(connectors.LevelReader); ok && isProduct {
-		return product.TrimToLevel(uint64(levels.ReadLevel()))
+// trimNames returns what the cluster keeps of a record with a name, and any other payload as it is. If dropped names
+// counted for a row's id, the import that brings them after the upgrade would be taken for a repeat.
+func (a *importAPI) trimNames(payload state.Visitable) state.Visitable {
+	levels, ok := a.Cluster.(connectors.LevelReader)
+	if !ok {
+		return payload
+	}
+	switch record := payload.(type) {
+	case *event.Product:
+		return record.TrimToLevel(uint64(levels.ReadLevel()))
+	case *event.Location:
+		return record.TrimToLevel(uint64(levels.ReadLevel()))
+	case *event.Staff:
+		return record.TrimToLevel(uint64(levels.ReadLevel()))
 	}
 	return payload
 }

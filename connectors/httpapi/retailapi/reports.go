@@ -22,14 +22,17 @@ import (
 )
 
 // reportAPI computes reports from a view of the state.
-type reportAPI struct{ backend.Parts }
+type reportAPI struct {
+	backend.Parts
+	names *route.Names
+}
 
 // addReportRoutes adds the routes of reports. The role that a report needs depends on its measure.
 func addReportRoutes(r *route.Router, parts backend.Parts) {
 	if !hasStockAndOrders(parts.Plan) {
 		return
 	}
-	a := &reportAPI{parts}
+	a := &reportAPI{parts, &r.Names}
 	route.Add(r, route.Route{Pattern: "GET /v1/reports", Rule: access.AnyToken.ForBrands(access.ScopeAny),
 		ID: "list-reports", Summary: "The measures that can be reported, with their dimensions and columns"}, a.listReports)
 	var filters []*huma.Param
@@ -67,6 +70,7 @@ type ReportProgress struct {
 type ReportBody struct {
 	ReportProgress
 	report.Answer
+	route.DisplayNames
 	RowCount int  `json:"row_count" doc:"number of rows across all pages"`
 	HasMore  bool `json:"more_rows,omitempty" doc:"a further page follows"`
 }
@@ -173,6 +177,7 @@ func (a *reportAPI) getReport(ctx context.Context, in *reportInput) (*reportResp
 		out.Body, err = answer.MarshalCSV()
 	default:
 		out.Index, body.Answer = answer.Positions[0].Index, *answer
+		_, body.DisplayNames = a.names.Find(ctx, findReportMentions(answer))
 		out.Body, err = json.Marshal(body)
 	}
 	if err != nil {

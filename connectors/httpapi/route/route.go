@@ -57,10 +57,10 @@ func Add[I, O any](r *Router, route Route, handle func(context.Context, *I) (*O,
 	if isSwitched {
 		op.Middlewares = append(op.Middlewares, r.Switches.noteOff)
 	}
-	namesProducts := false // known once the answer's schema is
+	var names nameKinds // known once the answer's schema is
 	op.Middlewares = append(op.Middlewares, func(ctx huma.Context, next func(huma.Context)) {
-		if namesProducts {
-			r.ProductNames.addToAnswer(ctx)
+		if names != (nameKinds{}) {
+			r.Names.addToAnswer(ctx, names)
 		}
 		next(ctx)
 	})
@@ -68,7 +68,7 @@ func Add[I, O any](r *Router, route Route, handle func(context.Context, *I) (*O,
 	registered := findOperation(r.Document(), op.Method, op.Path)
 	r.Schemas.documentOperation(registered, &route)
 	r.Schemas.AllowUnknownNames(registered)
-	namesProducts = r.ProductNames.admitRoute(r.Schemas, registered, &route)
+	names = r.Names.admitRoute(r.Schemas, registered, &route)
 	if isSwitched {
 		r.Schemas.allowOff(registered)
 	}

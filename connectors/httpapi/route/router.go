@@ -40,8 +40,8 @@ type Router struct {
 	Schemas *Schemas
 	// Switches are the features that can be off. They must be set before their routes are added.
 	Switches Switches
-	// ProductNames must likewise be set before the routes whose answers have SKUs.
-	ProductNames ProductNames
+	// Names must likewise be set before the routes whose answers have SKUs, locations or employees.
+	Names Names
 
 	plan     *topology.Plan
 	tags     []Tag

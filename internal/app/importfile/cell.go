@@ -69,7 +69,7 @@ func (r *record) parseName(c cell, use *mapping.Use) wire.Value {
 		return r.makeValue(wire.Text, whole)
 	}
 	name, err := textfile.ParseName(c.text)
-	if err != nil && namesProduct(use.Field) {
+	if err != nil && isNaming(use.Field) {
 		r.notes.add(r.locate(c.row), 1, r.headers[c.column]+" is ignored, "+
 			"because a spreadsheet has converted it to a number")
 		return wire.Value{}

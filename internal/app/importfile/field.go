@@ -79,9 +79,9 @@ func findField(shape *wire.Shape, header string) (_ field, found bool) {
 
 const variantField = "variant"
 
-// namesProduct reports whether a field is a product's name or style. Releases ignored such columns, so no
+// isNaming reports whether a field is a record's name or a product's style. Releases ignored such columns, so no
 // fault in one may refuse a row or a file.
-func namesProduct(field string) bool { return field == "name" || field == "style" }
+func isNaming(field string) bool { return field == "name" || field == "style" }
 
 // usualOptions need no prefix in a header.
 var usualOptions = []string{"size", "colour", "color"}

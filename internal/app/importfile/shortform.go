@@ -181,7 +181,7 @@ func (s *shortForm) findColumns(eventType string) (*typeColumns, error) {
 		case f.isIdentifier:
 			list, _ := c.fields[f.within].([]any)
 			c.fields[f.within] = append(list, mapIdentifier(f.name, s.path("$", i)))
-		case seen[f] && (f.isOption || namesProduct(f.name)): // the first counts
+		case seen[f] && (f.isOption || isNaming(f.name)): // the first counts
 			continue
 		case seen[f]:
 			return nil, fmt.Errorf("has two columns for %q", f.name)

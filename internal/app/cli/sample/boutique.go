@@ -81,10 +81,12 @@ func newStockPolicy() *event.PolicyPublished {
 	return &event.PolicyPublished{Name: "stock", Author: "sample", Comment: "seconds instead of minutes, for the sample shop", Stock: p}
 }
 
+var boutiqueLocation = event.Location{Location: Boutique, Kind: "store", Format: "street", Channel: "own_store",
+	Lat: fromDegrees(45.773), Lon: fromDegrees(126.619), Region: "HL", City: "Harbin"}
+
 // boutiqueSetupEvents returns the boutique's reference data and opening counts.
 func boutiqueSetupEvents() []plannedEvent {
-	batch := []plannedEvent{describeFact("location", Boutique, &event.Location{Location: Boutique, Kind: "store", Format: "street", Channel: "own_store",
-		Lat: fromDegrees(45.773), Lon: fromDegrees(126.619), Region: "HL", City: "Harbin"})}
+	batch := []plannedEvent{describeFact("location", Boutique, &boutiqueLocation)}
 	for i := int64(wall); i <= backDoor; i++ {
 		batch = append(batch, describeFact("reader", fmt.Sprintf("%s/%d", gateway, i),
 			&event.Reader{Reader: gateway, Antenna: i, Location: Boutique, Zone: antennas[i].zone, Role: antennas[i].role}))

@@ -40,19 +40,22 @@ func (s *Shop) openSomeStores(ctx context.Context) error {
 		return err
 	}
 	for ; s.progress.MoreStores < end; s.progress.MoreStores++ {
-		if err := s.sendEvents(ctx, planStoreOpening(s.progress.MoreStores, level >= feature.LocationGroups)); err != nil {
+		if err := s.sendEvents(ctx, planStoreOpening(s.progress.MoreStores, level)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func planStoreOpening(n int64, hasGroups bool) []plannedEvent {
+func planStoreOpening(n int64, level int) []plannedEvent {
 	r := newRand(chainChance, n)
 	l := &event.Location{Location: chainStoreName(n), Kind: "store", Channel: "own_store", TakesReturns: true,
 		HandlingCost: fromCents(150), ShippingCost: fromCents(500), DailyCapacity: 200}
 	l.Lat, l.Lon = country.DrawPoint(r)
-	if hasGroups {
+	if level >= feature.DisplayNames {
+		l.Name = fmt.Sprintf("Branch %d", stores+n+1)
+	}
+	if level >= feature.LocationGroups {
 		l.Groups = []string{country.NameRegion(l.Lat)}
 	}
 	batch := []plannedEvent{describeFact("location", l.Location, l)}

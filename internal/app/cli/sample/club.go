@@ -99,7 +99,7 @@ func (s *Shop) openClub(ctx context.Context) error {
 		batch = append(batch, describeFact("campaign", k.Campaign, &k))
 	}
 	for _, agent := range agents {
-		batch = append(batch, describeFact("staff", agent, &event.Staff{Staff: agent, Role: "agent", Department: "service", Manager: "zhou"}),
+		batch = append(batch, describeFact("staff", agent, new(describeAgent(agent))),
 			plannedEvent{topic: "interactions", key: agent, id: "sign-in-" + agent, typ: "agent.status",
 				payload: &event.AgentStatus{Staff: agent, Available: true, Capacity: 1, Skills: []string{agentSkill}}})
 	}

@@ -102,6 +102,11 @@ func (s *Shop) Run(ctx context.Context) error {
 			return wrapUnlessStopped(ctx, err)
 		}
 	}
+	if !s.progress.DisplayNames {
+		if err := s.nameLocationsAndStaff(ctx); err != nil {
+			return wrapUnlessStopped(ctx, err)
+		}
+	}
 	t := time.NewTicker(tick)
 	defer t.Stop()
 	for {
@@ -283,6 +288,8 @@ type progress struct {
 	Specials bool  `json:"specials,omitempty"` // the products of special orders were described
 	Club     bool  `json:"club,omitempty"`     // it was opened too
 	Named    bool  `json:"named,omitempty"`    // the feature level has names of products, which were sent
+
+	DisplayNames bool `json:"display_names,omitempty"` // the names of locations and staff were sent
 
 	MoreStores int64 `json:"more_stores,omitempty"` // that were opened besides the first
 

@@ -20,7 +20,9 @@ export interface CellValue {
   text: string;
   /** What stands beside an id, a time or a figure, such as an item's name. */
   detail?: string;
-  /** The cell is sorted by this if it has one, and otherwise by its text. */
+  /** The names that are shown in place of ids. */
+  label?: string;
+  /** The cell is sorted by this if it has one, and otherwise by its label or text. */
   rank?: number;
   figure?: Figure;
 }
@@ -28,6 +30,7 @@ export interface CellValue {
 interface Part {
   text: string;
   kind?: "ids" | "time";
+  label?: string;
 }
 
 function listParts(node: Node, withButtons: boolean): Part[] {
@@ -39,7 +42,8 @@ function listParts(node: Node, withButtons: boolean): Part[] {
   if (node instanceof HTMLTimeElement) return [{ text: node.dateTime, kind: "time" }];
   if (node.role === "img") return [{ text: node.ariaLabel ?? "" }];
   const { ids, names = "" } = node.dataset;
-  if (ids !== undefined) return [{ text: ids, kind: "ids" }, { text: names }];
+  const label = node.matches(".labels") ? names : undefined;
+  if (ids !== undefined) return [{ text: ids, kind: "ids", label }, { text: names }];
   return [...node.childNodes].flatMap((child) => listParts(child, withButtons));
 }
 
@@ -55,7 +59,7 @@ export function readCell(cell?: HTMLTableCellElement): CellValue {
   if (!first) return { text: "" };
   const detail = joinParts(rest);
   if (first.kind === "time") return { text: first.text, detail, rank: Date.parse(first.text) };
-  if (first.kind === "ids") return { text: first.text, detail };
+  if (first.kind === "ids") return { text: first.text, detail, label: first.label };
 
   // Outside a numeric column, digits without a unit may be a name, such as the size 007.
   const figure = findFigure(first.text);
@@ -69,7 +73,7 @@ const collator = new Intl.Collator(locale, { numeric: true });
 /** Figures come before texts. Empty cells come last in both directions. */
 export function compareCells(a: CellValue | undefined, b: CellValue | undefined, descending: boolean): number {
   if (!a?.text || !b?.text) return Number(!a?.text) - Number(!b?.text);
-  const order = (a.rank ?? Infinity) - (b.rank ?? Infinity) || collator.compare(a.text, b.text);
+  const order = (a.rank ?? Infinity) - (b.rank ?? Infinity) || collator.compare(a.label ?? a.text, b.label ?? b.text);
   return descending ? -order : order;
 }
 
