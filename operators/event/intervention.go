@@ -23,6 +23,9 @@ type OrderIntervened struct {
 	// Restricts `move` or `source` to the units reserved at this location.
 	From  string      `v:"from" privacy:"shown" rules:"key"`
 	Lines []MovedLine `v:"lines"` // restricts `move` or `source` to these lines
+
+	// Set by Anabranch, which ignores a value that you send: the identity that the HTTP API authenticated.
+	VerifiedAuthor *VerifiedAuthor `v:"verified_author" since:"feature.VerifiedAuthors" rare:"true"`
 }
 
 // MovedLine names units of an order that are to be served from elsewhere.

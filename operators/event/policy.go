@@ -41,6 +41,9 @@ type PolicyPublished struct {
 	ExpectedVersion int64 `v:"expected_version" since:"feature.ExpectedVersions" rare:"true"`
 
 	Outputs *OutputsPolicy `v:"outputs" since:"feature.StateTopics" rare:"true"` // see docs/reference/policies.md#outputs
+
+	// Set by Anabranch, which ignores a value that you send: the identity that the HTTP API authenticated.
+	VerifiedAuthor *VerifiedAuthor `v:"verified_author" since:"feature.VerifiedAuthors" rare:"true"`
 }
 
 // PresetSections gives its defaults to each section that a document has and that names only what it changes.
@@ -132,6 +135,9 @@ type Policy struct {
 
 	// The settings of the policy `outputs`.
 	Outputs *OutputsPolicy `v:"outputs" since:"feature.StateTopics" rare:"true"`
+
+	// The authenticated identity that published this version, whatever `author` says; absent if none was verified.
+	VerifiedAuthor *VerifiedAuthor `v:"verified_author" since:"feature.VerifiedAuthors" rare:"true"`
 }
 
 // AllocationPolicy sets the costs of fulfilling an order from a location, and which stock an order may not use. See

@@ -85,6 +85,7 @@ func (o *Operator) publishPolicy(c operators.Context, e *event.PolicyPublished) 
 		Author: e.Author, Comment: e.Comment, Allocation: e.Allocation, Shadow: e.Shadow, Actions: e.Actions, Value: e.Value,
 		Identity: e.Identity, Stock: e.Stock, Credit: e.Credit, Service: e.Service, Coupons: e.Coupons, Scores: e.Scores, Traits: e.Traits,
 		Segments: e.Segments, Reports: e.Reports, Worklists: e.Worklists, Outputs: e.Outputs,
+		VerifiedAuthor: e.VerifiedAuthor,
 	}
 	if e.Deadlines != nil {
 		p.Deadlines = completeDeadlines(c, *e.Deadlines)

@@ -14,8 +14,12 @@ import (
 // CheckRights refuses a whole body if its caller may not send one of its events. It must run before
 // any is submitted. Each member is an event with its variants. It may drop values from the events (see
 // [access.EventCheck]), which the answer to the request then says. It changes the names and the source of a tenant's events.
+// It also calls [RecordAuthor].
 func (i *Intake) CheckRights(ctx context.Context, sent BodyHeaders, members ...[]operators.Event) error {
 	c := access.CallerOf(ctx)
+	for _, events := range members {
+		RecordAuthor(c, &events[0]) // policies and interventions have no variants
+	}
 	if c.HasAllRights() {
 		return nil
 	}

@@ -42,6 +42,7 @@ func (a *changeAPI) previewIntervention(ctx context.Context, in *editInput) (*ro
 	if _, err := checkCommand(ctx, a.Intake, in.Headers, e); err != nil {
 		return nil, err
 	}
+	wish.VerifiedAuthor = nil // nothing is recorded
 	what, q := "order "+in.Order, &preview.Question{Intervention: *wish, Now: state.TimeOf(time.Now())}
 	for { // each turn answers all that is missing, and takes the order one step further
 		answer, index, err := backend.Query[preview.Answer](ctx, a.Stages, "allocation", preview.Query, in.Order, q, connectors.Linearizable)
