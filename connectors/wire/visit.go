@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/internal/lib/eventtag"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity/matching"
 	"anabranch.dev/state"
 )
@@ -242,12 +243,27 @@ func (r *reader) findObject(name string) uint32 {
 }
 
 func (r *reader) BeginOptional(name string, _ bool) bool {
+	if name == event.FieldVerifiedAuthor { // no sender may choose it, whatever the transport
+		r.skipField(name)
+		return false
+	}
 	i := r.findObject(name)
 	if i == document.None {
 		return false
 	}
 	r.pushFrame(frame{node: i, name: name, rules: r.findInnerRules(name)})
 	return true
+}
+
+// skipField ignores a field's value, without reporting the field as unknown.
+func (r *reader) skipField(name string) {
+	field := r.findField(name)
+	if field == document.None {
+		return
+	}
+	for i := field; i < r.doc.Nodes[field].Next; i++ {
+		r.doc.Nodes[i].Read = true
+	}
 }
 
 func (r *reader) EndOptional() { r.popFrame() }

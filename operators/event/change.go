@@ -71,6 +71,8 @@ type OrderChanged struct {
 	Reason string `v:"reason" since:"feature.Interventions" rare:"true"`
 	// For `sent_to_store`, the number of the transfer to the pickup store.
 	Transfer string `v:"transfer" since:"feature.ShipToStore" rare:"true"`
+	// For a manual intervention, the authenticated identity that sent it; absent if none was verified.
+	VerifiedAuthor *VerifiedAuthor `v:"verified_author" since:"feature.VerifiedAuthors" rare:"true"`
 }
 
 // Outcome is the kind of change, by which metrics count the record.

@@ -50,6 +50,9 @@ type FulfilmentHold struct {
 	Author string     `v:"author"` // the person who put the order on hold
 	Reason string     `v:"reason"` // the reason that the person gave
 	Since  state.Time `v:"since"`  // when the hold began
+
+	// The authenticated identity that put the order on hold; absent if none was verified.
+	VerifiedAuthor *VerifiedAuthor `v:"verified_author" since:"feature.VerifiedAuthors" rare:"true"`
 }
 
 // FulfilmentDeadline says by when a step must be done.

@@ -51,7 +51,8 @@ type intervener struct {
 
 func (in *intervener) applyIntervention(p *intake.Parked) error {
 	e := p.Intervention
-	change := event.OrderChanged{At: p.Time, Document: p.Document, Author: e.Author, Reason: e.Reason}
+	change := event.OrderChanged{At: p.Time, Document: p.Document, Author: e.Author, Reason: e.Reason,
+		VerifiedAuthor: e.VerifiedAuthor}
 	switch e.Action {
 	case event.InterventionHold:
 		return in.holdOrder(change)
@@ -63,7 +64,8 @@ func (in *intervener) applyIntervention(p *intake.Parked) error {
 			return refuseIntervention("nobody can collect it at " + e.To + ", which is a web shop or not described")
 		}
 	}
-	move := &orderrow.Move{To: e.To, Author: e.Author, Reason: e.Reason, Document: p.Document}
+	move := &orderrow.Move{To: e.To, Author: e.Author, Reason: e.Reason, Document: p.Document,
+		VerifiedAuthor: e.VerifiedAuthor}
 	if e.From != "" {
 		move.From = []string{e.From}
 	}
@@ -83,7 +85,8 @@ func (in *intervener) holdOrder(change event.OrderChanged) error {
 	case in.head.Reserved == 0 && !slices.ContainsFunc(in.rows.ListLines(nil), isOwed):
 		return refuseIntervention("all its units have left or are cancelled")
 	}
-	hold := &orderrow.Hold{Author: change.Author, Reason: change.Reason, Since: change.At, Until: in.c.LogTime() + longestHold}
+	hold := &orderrow.Hold{Author: change.Author, Reason: change.Reason, Since: change.At, Until: in.c.LogTime() + longestHold,
+		VerifiedAuthor: change.VerifiedAuthor}
 	in.head.EditExtras().Hold = hold
 	in.releaser.setExpiry(hold.Until)
 	change.Change, change.Lines = event.ChangeHeld, in.rows.ListReserved()
@@ -110,7 +113,8 @@ func (in *intervener) releaseOrder(change event.OrderChanged) error {
 
 // repeatHold tells the places that a decision has just named that the order is on hold.
 func (d *decision) repeatHold(hold *orderrow.Hold) {
-	change := event.OrderChanged{Change: event.ChangeHeld, At: hold.Since, Author: hold.Author, Reason: hold.Reason}
+	change := event.OrderChanged{Change: event.ChangeHeld, At: hold.Since, Author: hold.Author, Reason: hold.Reason,
+		VerifiedAuthor: hold.VerifiedAuthor}
 	for _, l := range d.lines {
 		if len(l.Parts) > 0 {
 			change.Lines = append(change.Lines, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: orderrow.SumParts(l.Parts), Parts: l.Parts})

@@ -190,7 +190,7 @@ func (d *decision) abandonMove(m *orderrow.Move) {
 // recordMove enters the end of a move into the history. One that a person has asked for is published too.
 func (cl *changeLog) recordMove(m *orderrow.Move, change, obstacle string, lines []event.ChangedLine) {
 	e := event.OrderChanged{Change: change, At: cl.c.LogTime(), Document: m.Document, Location: m.To, Because: obstacle, Lines: lines,
-		Author: m.Author, Reason: m.Reason}
+		Author: m.Author, Reason: m.Reason, VerifiedAuthor: m.VerifiedAuthor}
 	if m.Author == "" {
 		cl.recordChange(e)
 		return

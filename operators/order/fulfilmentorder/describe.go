@@ -128,7 +128,8 @@ func (w *work) addTerms(h *orderrow.Head) {
 		w.Method, w.PickupStore = event.MethodPickup, cmp.Or(x.Store, w.Location)
 	}
 	if x.Hold != nil {
-		w.Hold = &event.FulfilmentHold{Author: x.Hold.Author, Reason: x.Hold.Reason, Since: x.Hold.Since}
+		w.Hold = &event.FulfilmentHold{Author: x.Hold.Author, Reason: x.Hold.Reason, Since: x.Hold.Since,
+			VerifiedAuthor: x.Hold.VerifiedAuthor}
 	}
 }
 
@@ -214,6 +215,9 @@ func hashContent(f *event.FulfilmentOrder) uint64 {
 	}
 	if h := f.Hold; h != nil {
 		numbers, texts = append(numbers, int64(h.Since)), append(texts, h.Author, h.Reason)
+		if a := h.VerifiedAuthor; a != nil {
+			texts = append(texts, a.Kind, a.Name, a.Subject)
+		}
 	}
 	if d := f.Destination; d != nil {
 		numbers, texts = append(numbers, int64(d.Lat), int64(d.Lon)), append(texts, d.Region)

@@ -21,6 +21,8 @@ type Move struct {
 	Author   string `v:"author"` // empty if a deadline was missed
 	Reason   string `v:"reason"`
 	Document string `v:"document"` // the id of the intervention
+
+	VerifiedAuthor *event.VerifiedAuthor `v:"verified_author" since:"feature.VerifiedAuthors" rare:"true"`
 }
 
 // MaxLeft bounds [Move.From], which the head must have room for.
@@ -112,11 +114,18 @@ type Hold struct {
 	Reason string     `v:"reason"` // the reason that the author gave
 	Since  state.Time `v:"since"`  // when the hold began
 	Until  state.Time `v:"until"`  // when its reservations expire after all
+
+	// The authenticated identity that put the order on hold; absent if none was verified.
+	VerifiedAuthor *event.VerifiedAuthor `v:"verified_author" since:"feature.VerifiedAuthors" rare:"true"`
 }
 
 func (h *Hold) mostBytes() int {
 	if h == nil {
 		return 0
 	}
-	return 64 + len(h.Author) + len(h.Reason)
+	n := 64 + len(h.Author) + len(h.Reason)
+	if a := h.VerifiedAuthor; a != nil {
+		n += 32 + len(a.Name) + len(a.Subject)
+	}
+	return n
 }

@@ -103,7 +103,7 @@ func (t *Tenant) narrowChange(r event.OrderChanged) state.Visitable {
 	if t.hasMade(r.Order) {
 		return &r
 	}
-	r.Because, r.Author, r.Reason = "", "", ""
+	r.Because, r.Author, r.Reason, r.VerifiedAuthor = "", "", "", nil
 	return showIf(len(r.Lines) > 0 && r.Change != event.ChangeShipped, &r)
 }
 

@@ -20,7 +20,7 @@ func renderOrder(o *orderrow.State, w *ui.Page) {
 		w.Println(terms)
 	}
 	if h := o.Hold; h != nil {
-		w.Printf("on hold since %s, by %s: %s\n", formatDate(h.Since), h.Author, h.Reason)
+		w.Printf("on hold since %s, by %s: %s\n", formatDate(h.Since), describeAuthor(h.Author, h.VerifiedAuthor), h.Reason)
 	}
 	if len(o.Risks) > 0 {
 		w.Println("at risk: " + strings.Join(o.Risks, ", "))
@@ -84,8 +84,9 @@ func describeLine(l *orderrow.Line) string {
 }
 
 func describeChange(e *event.OrderChanged) string {
+	author := describeAuthor(e.Author, e.VerifiedAuthor)
 	text := joinNonEmpty(joinNonEmpty(prefixText("at ", e.Location), " ", prefixText("until ", formatDate(e.Until))), ": ", e.Because)
-	text = joinNonEmpty(joinNonEmpty(prefixText("by ", e.Author), ": ", e.Reason), "; ", text)
+	text = joinNonEmpty(joinNonEmpty(prefixText("by ", author), ": ", e.Reason), "; ", text)
 	for _, l := range e.Lines {
 		text = joinNonEmpty(text, "; ", joinNonEmpty(fmt.Sprintf("%d × %s", l.Quantity, l.SKU), ": ", formatParts(l.Parts)))
 	}

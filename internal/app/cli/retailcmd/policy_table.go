@@ -23,7 +23,8 @@ type policyVersion struct {
 	Name, Published, Author, Comment string
 	Version                          int64
 	Shadow                           bool
-	Rules                            json.RawMessage `json:"-"` // from the field named after the policy
+	VerifiedAuthor                   *event.VerifiedAuthor `json:"verified_author"`
+	Rules                            json.RawMessage       `json:"-"` // from the field named after the policy
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
@@ -53,7 +54,7 @@ func (p *policyAnswer) renderTables(w *ui.Page) {
 	}
 	t := ui.NewTable("NAME", ">VERSION", "PUBLISHED", "AUTHOR", "COMMENT")
 	v := p.Current
-	t.AddRow(v.Name, v.Version, v.Published, v.Author, v.Comment)
+	t.AddRow(v.Name, v.Version, v.Published, describeAuthor(v.Author, v.VerifiedAuthor), v.Comment)
 	w.PrintTable(t)
 	w.Println()
 	w.PrintYAML(v.Rules)
@@ -74,7 +75,7 @@ func renderHistory(w *ui.Page, p *policyAnswer) {
 		case v.Shadow:
 			state = "was a shadow"
 		}
-		t.AddRow(v.Name, v.Version, state, v.Published, v.Author, v.Comment)
+		t.AddRow(v.Name, v.Version, state, v.Published, describeAuthor(v.Author, v.VerifiedAuthor), v.Comment)
 	}
 	w.PrintTable(t)
 }
