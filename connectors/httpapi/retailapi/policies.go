@@ -43,6 +43,8 @@ func addPolicyRoutes(r *route.Router, parts backend.Parts) {
 	route.Add(r, route.Route{Pattern: "POST /v1/policy-checks", Rule: rule, ReadsOnly: true,
 		ID: "check-policy", Summary: "Validate a policy without publishing it",
 		Request: r.Schemas.DescribeEvent("policy.published")}, a.checkPolicy)
+	route.Add(r, route.Route{Pattern: "POST /v1/policy-drafts", Rule: rule, ReadsOnly: true,
+		ID: "check-policy-draft", Summary: "Validate and convert the text of a policy file, without storing it"}, a.checkDraft)
 	route.Add(r, route.Route{Pattern: "GET /v1/policies", Rule: rule,
 		ID: "list-policies", Summary: "List all policies with their active versions"}, a.listPolicies)
 	if hasActions(parts.Plan) {
@@ -67,6 +69,7 @@ func (a *policyAPI) publishPolicy(ctx context.Context, in *backend.EventBody) (*
 		return nil, err
 	}
 	p.Author = cmp.Or(p.Author, findDefaultAuthor(ctx))
+	backend.RecordAuthor(access.CallerOf(ctx), &e)
 	if faults := policy.FindUnreachable(p); len(faults) > 0 {
 		return nil, problem.New(http.StatusUnprocessableEntity, policy.CodeInvalid, strings.Join(faults, "; "))
 	}
@@ -123,17 +126,21 @@ func (a *policyAPI) checkPolicy(ctx context.Context, in *backend.EventBody) (*ro
 			body.Faults = append(body.Faults, sentence)
 		}
 	}
-	level := a.findLevel()
-	if field := new(state.LevelCheck).FindLostField(p, level); field != "" {
-		body.Faults = append(body.Faults, fmt.Sprintf("%s: needs a newer feature level than %d; run cluster upgrade first", field, level))
-	} else {
-		body.Faults = append(body.Faults, policy.CheckInDetailAt(p, level)...)
-	}
+	body.Faults = append(body.Faults, a.findFaults(p)...)
 	if body.Policy, err = wire.MarshalJSON(p); err != nil {
 		return nil, problem.Of("check policy", err)
 	}
 	body.Faults = truncateFaults(body.Faults)
 	return backend.RespondWithIndex(ctx, a.Cluster, "check policy", body)
+}
+
+// findFaults validates a policy at the cluster's feature level.
+func (a *policyAPI) findFaults(p *event.PolicyPublished) []string {
+	level := a.findLevel()
+	if field := new(state.LevelCheck).FindLostField(p, level); field != "" {
+		return []string{fmt.Sprintf("%s: needs a newer feature level than %d; run cluster upgrade first", field, level)}
+	}
+	return policy.CheckInDetailAt(p, level)
 }
 
 // maxFaultListBytes keeps the faults of a check within the size of an error response.
@@ -174,6 +181,15 @@ type policySummary struct {
 	Comment       string    `json:"comment,omitempty"`  // the author's comment
 	ShadowVersion int64     `json:"shadow_version,omitempty" doc:"version of the shadow policy that is compared with the active policy"`
 	Faults        []string  `json:"faults,omitempty" doc:"conditions that an earlier release accepted, but that are too expensive to be published again. A condition over the step limit can fail with too_many_steps. Entries for the shadow policy begin with shadow:"`
+
+	VerifiedAuthor *policyAuthor `json:"verified_author,omitempty" doc:"the authenticated identity that published this version, whatever author says"`
+}
+
+// policyAuthor is an [event.VerifiedAuthor].
+type policyAuthor struct {
+	Kind    string `json:"kind" doc:"token for a static token, or account for an identity provider's account"`
+	Name    string `json:"name" doc:"the name of the token or account, as in the audit"`
+	Subject string `json:"subject,omitempty" doc:"for an account, the identity provider's stable id"`
 }
 
 func (a *policyAPI) listPolicies(ctx context.Context, in *route.ReadInput) (*route.Response[policiesBody], error) {
@@ -192,7 +208,7 @@ func (a *policyAPI) listPolicies(ctx context.Context, in *route.ReadInput) (*rou
 		}
 		p := &answer.Current
 		summary := policySummary{Name: name, Version: p.Version, Published: route.WallTime(p.Published), Author: p.Author, Comment: p.Comment}
-		summary.Faults = policy.FindCostly(p)
+		summary.VerifiedAuthor, summary.Faults = (*policyAuthor)(p.VerifiedAuthor), policy.FindCostly(p)
 		if answer.Shadow != nil {
 			summary.ShadowVersion = answer.Shadow.Policy.Version
 			for _, fault := range policy.FindCostly(&answer.Shadow.Policy) {
