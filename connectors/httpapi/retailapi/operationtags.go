@@ -27,7 +27,7 @@ var operationTags = []route.Tag{
 	{Name: "attribution", Description: "The credit for each sale, and the accounts that receive it.",
 		Resources: []string{"credits", "accounts"}},
 	{Name: "policies", Description: "Read, check, backtest and publish policies.",
-		Resources: []string{"policies", "policy-checks", "condition-checks", "condition-terms", "backtests"}},
+		Resources: []string{"policies", "policy-checks", "policy-drafts", "condition-checks", "condition-terms", "backtests"}},
 	{Name: "reports", Description: "Reports on sales, stock, marketing and service.",
 		Resources: []string{"reports"}},
 }
