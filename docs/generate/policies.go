@@ -76,8 +76,11 @@ func formatPolicies(document *wire.Field, c comments) (string, error) {
 
 // listObjects returns the members of a field that have members of their own.
 func listObjects(f *wire.Field) []*wire.Field {
-	return slices.DeleteFunc(slices.Clone(f.Members), func(m *wire.Field) bool { return len(m.Members) == 0 })
+	return slices.DeleteFunc(slices.Clone(f.Members), func(m *wire.Field) bool { return !isObject(m) })
 }
+
+// isObject is false for the verified author, which no document sets.
+func isObject(f *wire.Field) bool { return len(f.Members) > 0 && f.Name != event.FieldVerifiedAuthor }
 
 // dropObjects returns a field that has only those members of f that have no members of their own.
 func dropObjects(f *wire.Field) *wire.Field {
