@@ -23,6 +23,7 @@ type PageQuestion struct {
 	After       string              // the Next of the page before
 	Limit       int
 	Consistency Consistency
+	ByRank      bool // see operators.Ranking. All nodes know it from feature.RankedLists on
 }
 
 // Page is a part of a list.

@@ -16,10 +16,34 @@ type List struct {
 	ByID    bool // the items are sorted by id; otherwise the newest come first
 	Filters []Filter
 	NewItem func() state.Visitable
+	Ranking Ranking // optional
 
 	// Read adds the items of one key. It runs beside the stage's calls, whenever the key's rows have
 	// changed and again for a page. So its items and their tags must change only together with those rows.
 	Read func(r Reader, to Listing)
+}
+
+// Ranking is a second sort order of a list. It has only the items that [RankItem] was called for: the lowest rank
+// first, and among equal ranks the oldest first.
+type Ranking struct {
+	Name string // the value of the parameter [SortParameter]
+	Help string
+}
+
+// SortParameter selects the [Ranking] of a list that has one.
+const SortParameter = "sort"
+
+// ItemRanker is a [Listing] that can sort by rank; see [RankItem].
+type ItemRanker interface {
+	Rank(rank uint64)
+}
+
+// RankItem puts the current item into its list's [Ranking]. Call it at most once for an item, and before IsWanted.
+// The rank must not be 0.
+func RankItem(to Listing, rank uint64) {
+	if ranker, canRank := to.(ItemRanker); canRank {
+		ranker.Rank(rank)
+	}
 }
 
 // Filter selects the items that have a tag of its name.

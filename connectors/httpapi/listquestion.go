@@ -14,6 +14,7 @@ import (
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/internal/lib/vocabulary"
 	"anabranch.dev/operators"
 )
@@ -28,11 +29,12 @@ type pageInput struct {
 	Limit  int    `query:"limit" minimum:"1" maximum:"1000" default:"50" doc:"maximum page size"`
 
 	query string
+	sort  string // only lists with a ranking have this parameter
 }
 
 // Resolve implements huma.Resolver.
 func (in *pageInput) Resolve(ctx huma.Context) []error {
-	in.query = ctx.URL().RawQuery
+	in.query, in.sort = ctx.URL().RawQuery, ctx.Query(operators.SortParameter)
 	return nil
 }
 
@@ -52,6 +54,12 @@ func (a *listAPI) readPageQuestion(ctx context.Context, l *operators.List, s acc
 		return q, nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter,
 			"until must be after from, because until is exclusive")
 	}
+	if l.Ranking.Name != "" && in.sort != "" {
+		if err := a.checkSort(l, in.sort); err != nil {
+			return q, nil, err
+		}
+		q.ByRank = true
+	}
 	if s == access.ScopeOwn {
 		if err := narrowToLocations(access.CallerOf(ctx), l, q.Filters); err != nil {
 			return q, nil, err
@@ -62,6 +70,19 @@ func (a *listAPI) readPageQuestion(ctx context.Context, l *operators.List, s acc
 		return q, nil, problem.Of("list "+l.Name, err)
 	}
 	return q, customers, nil
+}
+
+// checkSort refuses an unknown sort order, and a ranking that some nodes would ignore.
+func (a *listAPI) checkSort(l *operators.List, sort string) error {
+	if _, isKnown := vocabulary.Find([]string{l.Ranking.Name}, sort); !isKnown {
+		return problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter,
+			fmt.Sprintf("sort is %q; want %s, or omit it for the default order", sort, l.Ranking.Name))
+	}
+	if !a.Stages.HasLevel(feature.RankedLists) {
+		return problem.New(http.StatusUnprocessableEntity, operators.CodeLevelNeeded,
+			"sort needs a newer feature level: run cluster upgrade first")
+	}
+	return nil
 }
 
 // readFilters takes an empty value as absent, as the other routes do.

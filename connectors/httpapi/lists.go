@@ -47,7 +47,7 @@ func FindLists(plan *topology.Plan) (lists []operators.List, err error) {
 }
 
 func describeList(l *operators.List) string {
-	return fmt.Sprintf("%T %v %v", l.NewItem(), l.ByID, l.Filters)
+	return fmt.Sprintf("%T %v %v %v", l.NewItem(), l.ByID, l.Filters, l.Ranking)
 }
 
 func checkList(l *operators.List) (fault string) {
@@ -55,6 +55,12 @@ func checkList(l *operators.List) (fault string) {
 		return "it needs a name in lower case, Help, NewItem and Read"
 	}
 	taken := append([]string{"prefix", "from", "until", "after", "limit", "all"}, reservedParameters...)
+	if l.Ranking != (operators.Ranking{}) {
+		if !parameterName.MatchString(l.Ranking.Name) || l.Ranking.Help == "" {
+			return "its ranking needs Help, and a name in lower case with underscores"
+		}
+		taken = append(taken, operators.SortParameter)
+	}
 	for _, f := range l.Filters {
 		if !parameterName.MatchString(f.Name) || slices.Contains(taken, f.Name) {
 			return fmt.Sprintf("filter %q: its name must be in lower case with underscores, and must not be one of %v",
@@ -105,6 +111,11 @@ func describeFilters(l *operators.List) (parameters []*huma.Param) {
 		parameters = append(parameters, &huma.Param{Name: f.Name, In: "query", Description: f.Help,
 			Explode: new(true), Schema: &huma.Schema{Type: huma.TypeArray, Items: value}})
 	}
+	if l.Ranking.Name != "" {
+		parameters = append(parameters, &huma.Param{Name: operators.SortParameter, In: "query",
+			Description: l.Ranking.Name + ": " + l.Ranking.Help,
+			Schema:      &huma.Schema{Type: huma.TypeString, Enum: []any{l.Ranking.Name}}})
+	}
 	return parameters
 }
 
@@ -112,6 +123,9 @@ func describePage(schemas *route.Schemas, l *operators.List) *huma.Schema {
 	order := "the newest first"
 	if l.ByID {
 		order = "sorted by id"
+	}
+	if l.Ranking.Name != "" {
+		order += ", unless " + operators.SortParameter + " is set"
 	}
 	return &huma.Schema{Type: huma.TypeObject, Required: []string{"items"}, AdditionalProperties: false, Properties: map[string]*huma.Schema{
 		"items": {Type: huma.TypeArray, Items: schemas.DescribeOutput(l.NewItem()), Description: order},

@@ -24,7 +24,7 @@ func (x *Index) CheckQuestion(q *connectors.PageQuestion) error {
 	case q.Limit < 1:
 		return fmt.Errorf("the limit is %d; want 1 or more", q.Limit)
 	}
-	_, err := parseCursor(q.List, q.After)
+	_, err := parseCursor(q)
 	return err
 }
 
@@ -45,7 +45,7 @@ func (x *Index) ReadPart(ctx context.Context, q *connectors.PageQuestion, groups
 
 func (x *Index) searchGroups(ctx context.Context, q *connectors.PageQuestion, groups []int) (part *Part, err error) {
 	l := x.lists[q.List]
-	after, err := parseCursor(q.List, q.After)
+	after, err := parseCursor(q)
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +70,8 @@ func (x *Index) searchGroups(ctx context.Context, q *connectors.PageQuestion, gr
 				return part, nil
 			}
 			if after = &found[i].position; c.item != nil {
-				part.Items = append(part.Items, Item{c.time, c.id, uint64(c.keyHash), state.Nested{Value: c.item}})
+				part.Items = append(part.Items, Item{Time: c.time, ID: c.id, KeyHash: uint64(c.keyHash), Rank: c.rank,
+					Content: state.Nested{Value: c.item}})
 			}
 		}
 		if len(found) < wanted {
@@ -128,10 +129,13 @@ type itemReader struct {
 	wanted  map[string]*candidate // by id
 	current *candidate
 	met     []string // the filters that it has a tag for
+	hasRank bool
 }
 
 // Add implements [operators.Listing], as do the methods below.
-func (r *itemReader) Add(id string, _ state.Time) { r.current, r.met = r.wanted[id], r.met[:0] }
+func (r *itemReader) Add(id string, _ state.Time) {
+	r.current, r.met, r.hasRank = r.wanted[id], r.met[:0], false
+}
 
 func (r *itemReader) Tag(filter, value string) {
 	if r.current == nil || value == "" {
@@ -146,7 +150,12 @@ func (r *itemReader) Tag(filter, value string) {
 
 func (r *itemReader) ReadAgain(state.Time) {}
 
-func (r *itemReader) IsWanted() bool { return r.current != nil && len(r.met) == len(r.filters) }
+// Rank implements [operators.ItemRanker]. An item whose rank has just changed keeps the place that the index gave it.
+func (r *itemReader) Rank(uint64) { r.hasRank = true }
+
+func (r *itemReader) IsWanted() bool {
+	return r.current != nil && len(r.met) == len(r.filters) && (r.hasRank || r.current.rank == 0)
+}
 
 func (r *itemReader) Selects(filter, value string) bool {
 	values, filtered := r.filters[filter]
@@ -159,25 +168,35 @@ func (r *itemReader) Show(item state.Visitable) {
 	}
 }
 
-// formatCursor ends with a checksum that covers the list's name, so that a cursor that is cut off or misplaced is refused.
-// A cursor is short enough for a URL, and means the same on every node. It is this in base64url, in big endian:
+// formatCursor ends with a checksum that covers the list's name and its sort order, so that a cursor that is cut off
+// or misplaced is refused. A cursor is short enough for a URL, and means the same on every node. It is this in
+// base64url, in big endian:
 //
-//	time 8 | hash of the key 4 | id | checksum 4
-func formatCursor(list string, p *position) string {
-	b := append(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(nil, uint64(p.time)), p.keyHash), p.id...)
-	return base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint32(b, hashTag(list, string(b))))
+//	rank 8, only if sorted by rank | time 8 | hash of the key 4 | id | checksum 4
+func formatCursor(q *connectors.PageQuestion, p *position) string {
+	var b []byte
+	name := q.List
+	if q.ByRank {
+		b, name = binary.BigEndian.AppendUint64(b, p.rank), name+" by rank"
+	}
+	b = append(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(b, uint64(p.time)), p.keyHash), p.id...)
+	return base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint32(b, hashTag(name, string(b))))
 }
 
-func parseCursor(list, cursor string) (*position, error) {
-	if cursor == "" {
+func parseCursor(q *connectors.PageQuestion) (*position, error) {
+	if q.After == "" {
 		return nil, nil
 	}
-	b, err := base64.RawURLEncoding.DecodeString(cursor)
+	p := &position{}
+	b, err := base64.RawURLEncoding.DecodeString(q.After)
+	if q.ByRank && len(b) >= rankBytes {
+		p.rank, b = binary.BigEndian.Uint64(b), b[rankBytes:]
+	}
 	if err != nil || len(b) < 16 {
 		return nil, connectors.ErrBadCursor
 	}
-	p := &position{time: state.Time(binary.BigEndian.Uint64(b)), keyHash: binary.BigEndian.Uint32(b[8:]), id: b[12 : len(b)-4]}
-	if formatCursor(list, p) != cursor {
+	p.time, p.keyHash, p.id = state.Time(binary.BigEndian.Uint64(b)), binary.BigEndian.Uint32(b[8:]), b[12:len(b)-4]
+	if formatCursor(q, p) != q.After {
 		return nil, connectors.ErrBadCursor
 	}
 	return p, nil

@@ -25,6 +25,8 @@ type Item struct {
 	ID      []byte       `v:"id"`
 	KeyHash uint64       `v:"key_hash"`
 	Content state.Nested `v:"content"`
+
+	Rank uint64 `v:"rank" since:"feature.RankedLists" rare:"true"`
 }
 
 // GroupPosition is a [connectors.Position] on the wire.
@@ -34,7 +36,9 @@ type GroupPosition struct {
 	LogTime state.Time `v:"log_time"`
 }
 
-func (it *Item) position() *position { return &position{it.Time, it.ID, uint32(it.KeyHash)} }
+func (it *Item) position() *position {
+	return &position{rank: it.Rank, time: it.Time, id: it.ID, keyHash: uint32(it.KeyHash)}
+}
 
 func newPart(v *view.View, shards int) *Part {
 	part := &Part{Shards: make([]byte, shards)}
@@ -86,7 +90,7 @@ func (x *Index) MergeParts(q *connectors.PageQuestion, parts []*Part) (page conn
 		page.Items = append(page.Items, it.Content.Value)
 	}
 	if more {
-		page.Next = formatCursor(q.List, items[count-1].position())
+		page.Next = formatCursor(q, items[count-1].position())
 	}
 	return page, nil
 }

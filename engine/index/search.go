@@ -17,13 +17,19 @@ import (
 
 // position is an item's place in its list. It is the same on every node.
 type position struct {
-	time    state.Time // 0 in a list that is sorted by id
+	rank    uint64     // 0 unless the page is sorted by rank
+	time    state.Time // 0 in a page that is sorted by id
 	id      []byte
 	keyHash uint32
 }
 
 func (p *position) compare(other *position) int {
-	if p.time != other.time {
+	switch {
+	case p.rank != other.rank:
+		return cmp.Compare(p.rank, other.rank)
+	case p.time != other.time && p.rank != 0:
+		return cmp.Compare(p.time, other.time)
+	case p.time != other.time:
 		return cmp.Compare(other.time, p.time)
 	}
 	return cmp.Or(bytes.Compare(p.id, other.id), cmp.Compare(p.keyHash, other.keyHash))
@@ -39,8 +45,8 @@ type candidate struct {
 
 // search finds the first candidates after a position.
 type search struct {
-	byID           bool
-	oldest, newest state.Time // both included. They close in as candidates are found
+	byID, byRank   bool       // with neither, the newest come first
+	oldest, newest state.Time // both included. If the newest come first, they close in as candidates are found
 	prefix         []byte
 	filters        []filter
 	after, last    *position // last is set once there are enough
@@ -55,8 +61,9 @@ type filter struct {
 }
 
 func newSearch(l *list, q *connectors.PageQuestion, after *position, wanted int) *search {
-	s := &search{byID: l.byID, oldest: cmp.Or(q.From, math.MinInt64), newest: cmp.Or(q.Until, math.MaxInt64) - 1, prefix: []byte(q.Prefix), after: after, wanted: wanted}
-	if after != nil && !l.byID {
+	s := &search{byID: l.byID && !q.ByRank, byRank: q.ByRank, prefix: []byte(q.Prefix), after: after, wanted: wanted,
+		oldest: cmp.Or(q.From, math.MinInt64), newest: cmp.Or(q.Until, math.MaxInt64) - 1}
+	if after != nil && s.isNewestFirst() {
 		s.newest = min(s.newest, after.time)
 	}
 	for name, values := range q.Filters {
@@ -70,8 +77,13 @@ func newSearch(l *list, q *connectors.PageQuestion, after *position, wanted int)
 		}
 		s.filters = append(s.filters, f)
 	}
+	if q.ByRank {
+		s.filters = append(s.filters, filter{tags: []uint32{rankedTag}, bits: []uint64{bitsOf(rankedTag)}})
+	}
 	return s
 }
+
+func (s *search) isNewestFirst() bool { return !s.byID && !s.byRank }
 
 // errNotIndexed means that a shard has come to this node since the last update.
 var errNotIndexed = errors.New("a shard is not indexed yet")
@@ -112,9 +124,14 @@ func (s *search) searchSegment(src *source, g *segment) {
 		if len(id) < len(s.prefix) || !bytes.EqualFold(id[:len(s.prefix)], s.prefix) {
 			continue
 		}
-		at := position{e.time, id, e.keyHash}
+		at := position{time: e.time, id: id, keyHash: e.keyHash}
 		if s.byID {
 			at.time = 0
+		}
+		if s.byRank {
+			if at.rank = g.readRank(e); at.rank == 0 { // another tag has the hash of rankedTag
+				continue
+			}
 		}
 		if s.after != nil && at.compare(s.after) <= 0 || s.last != nil && at.compare(s.last) >= 0 {
 			continue
@@ -160,7 +177,7 @@ func (s *search) keepFirst() {
 	if len(s.found) < s.wanted {
 		return
 	}
-	if s.found, s.last = s.found[:s.wanted], new(s.found[s.wanted-1].position); !s.byID {
+	if s.found, s.last = s.found[:s.wanted], new(s.found[s.wanted-1].position); s.isNewestFirst() {
 		s.oldest = s.last.time
 	}
 }

@@ -28,9 +28,10 @@ type segment struct {
 // entry is the part of an item that rules most of them out. The rest is its record, which is packed
 // so that it needs no pointer. Numbers are little endian:
 //
-//	second 4 | length 2 | key | length 2 | id | length 4 | hashes of the tags, 4 each
+//	second 4 | length 2 | key | length 2 | id | length 4 | rank 8, if any | hashes of the tags, 4 each
 //
 // The second is that of log time at which the key is read again, or 0. Lengths count bytes. The id is empty if it is the key.
+// The last length covers the rank and the tags. It is a multiple of 4, so its lowest bit is free to be [hasRank].
 type entry struct {
 	time    state.Time
 	tagBits uint64 // a Bloom filter
@@ -38,7 +39,14 @@ type entry struct {
 	record  uint32 // where it begins
 }
 
-const entryBytes = 24
+const (
+	entryBytes = 24
+	rankBytes  = 8
+	hasRank    = 1
+)
+
+// rankedTag is a tag of all items with a rank. It lets a search skip the others without reading their records.
+var rankedTag = hashTag("", "ranked")
 
 func hashKey(key string) uint32 { return uint32(xxh3.HashString(key)) }
 
@@ -71,8 +79,21 @@ func (g *segment) readNames(e *entry) (key, id []byte, next int) {
 // readTags returns an entry's tags, of four bytes each, and its whole record.
 func (g *segment) readTags(e *entry) (tags, record []byte) {
 	_, _, at := g.readNames(e)
-	end := at + 4 + int(binary.LittleEndian.Uint32(g.records[at:]))
-	return g.records[at+4 : end], g.records[e.record:end]
+	length := int(binary.LittleEndian.Uint32(g.records[at:]))
+	start, end := at+4, at+4+(length&^hasRank)
+	if length&hasRank != 0 {
+		start += rankBytes
+	}
+	return g.records[start:end], g.records[e.record:end]
+}
+
+// readRank returns an entry's rank, or 0.
+func (g *segment) readRank(e *entry) uint64 {
+	_, _, at := g.readNames(e)
+	if binary.LittleEndian.Uint32(g.records[at:])&hasRank == 0 {
+		return 0
+	}
+	return binary.LittleEndian.Uint64(g.records[at+4:])
 }
 
 func (g *segment) noteRecheck(second uint32) {
@@ -236,10 +257,28 @@ func (b *builder) Tag(filter, value string) {
 	if b.tagsAt == 0 || value == "" {
 		return
 	}
-	tag := hashTag(filter, value)
+	b.addTag(hashTag(filter, value))
+}
+
+func (b *builder) addTag(tag uint32) {
 	b.entries[len(b.entries)-1].tagBits |= bitsOf(tag)
 	b.records = binary.LittleEndian.AppendUint32(b.records, tag)
-	binary.LittleEndian.PutUint32(b.records[b.tagsAt-4:], uint32(len(b.records)-b.tagsAt))
+	length := b.records[b.tagsAt-4:]
+	binary.LittleEndian.PutUint32(length, binary.LittleEndian.Uint32(length)+4)
+}
+
+// Rank implements operators.ItemRanker.
+func (b *builder) Rank(rank uint64) {
+	if b.tagsAt == 0 {
+		return
+	}
+	length := binary.LittleEndian.Uint32(b.records[b.tagsAt-4:])
+	if rank == 0 || length&hasRank != 0 {
+		panic("an item may have one rank, which must not be 0")
+	}
+	binary.LittleEndian.PutUint32(b.records[b.tagsAt-4:], (length+rankBytes)|hasRank)
+	b.records = slices.Insert(b.records, b.tagsAt, binary.LittleEndian.AppendUint64(nil, rank)...)
+	b.addTag(rankedTag)
 }
 
 func (b *builder) ReadAgain(after state.Time) {

@@ -51,6 +51,9 @@ func (p *Program) newListCommand(l operators.List) *cobra.Command {
 		}
 		flags.StringArray(name, nil, f.Help)
 	}
+	if l.Ranking.Name != "" {
+		flags.String(operators.SortParameter, "", l.Ranking.Name+": "+l.Ranking.Help)
+	}
 	flags.String("prefix", "", "only items with this id prefix")
 	flags.String("from", "", "only items at or after this date or time")
 	flags.String("until", "", "only items before this date or time")

@@ -138,6 +138,8 @@ type pageRequest struct {
 	After       string             `v:"after"`
 	Limit       int64              `v:"limit"`
 	Consistency string             `v:"consistency"`
+
+	ByRank bool `v:"by_rank" since:"feature.RankedLists" rare:"true"`
 }
 
 type pageFilter struct {
@@ -146,7 +148,8 @@ type pageFilter struct {
 }
 
 func newPageRequest(q *connectors.PageQuestion) pageRequest {
-	r := pageRequest{List: q.List, Prefix: q.Prefix, From: q.From, Until: q.Until, After: q.After, Limit: int64(q.Limit), Consistency: string(q.Consistency)}
+	r := pageRequest{List: q.List, Prefix: q.Prefix, From: q.From, Until: q.Until, After: q.After,
+		Limit: int64(q.Limit), Consistency: string(q.Consistency), ByRank: q.ByRank}
 	for name, values := range q.Filters {
 		r.Filters = append(r.Filters, pageFilter{name, values})
 	}
@@ -155,7 +158,7 @@ func newPageRequest(q *connectors.PageQuestion) pageRequest {
 
 func (r *pageRequest) toQuestion() *connectors.PageQuestion {
 	q := &connectors.PageQuestion{List: r.List, Filters: map[string][]string{}, Prefix: r.Prefix, From: r.From, Until: r.Until, After: r.After,
-		Limit: int(r.Limit), Consistency: connectors.Consistency(r.Consistency)}
+		Limit: int(r.Limit), Consistency: connectors.Consistency(r.Consistency), ByRank: r.ByRank}
 	for _, f := range r.Filters {
 		q.Filters[f.Name] = f.Values
 	}
