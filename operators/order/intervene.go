@@ -3,6 +3,7 @@ package order
 import (
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/deadline"
@@ -77,10 +78,11 @@ func (in *intervener) applyIntervention(p *intake.Parked) error {
 // holdOrder tells the order's places to stop, and keeps its goods.
 func (in *intervener) holdOrder(change event.OrderChanged) error {
 	isOwed := func(l *orderrow.Line) bool { return l.CountUnreserved() > 0 }
+	hasEnded := in.head.Reserved == 0 && !slices.ContainsFunc(in.rows.ListLines(nil), isOwed)
 	switch {
-	case in.head.ReadExtras().Hold != nil:
+	case in.head.ReadExtras().Hold != nil && (!hasEnded || in.level < feature.OrderDesk):
 		return refuseIntervention("it is on hold already")
-	case in.head.Reserved == 0 && !slices.ContainsFunc(in.rows.ListLines(nil), isOwed):
+	case hasEnded:
 		return refuseIntervention("all its units have left or are cancelled")
 	}
 	hold := &orderrow.Hold{Author: change.Author, Reason: change.Reason, Since: change.At, Until: in.c.LogTime() + longestHold}

@@ -3,6 +3,7 @@ package order
 import (
 	"slices"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/deadline"
@@ -25,6 +26,8 @@ func (o *Allocation) Lists() []operators.List {
 	return []operators.List{{
 		Name: "orders", Help: "Orders, most recently placed first", Read: o.lister.addOrderItem,
 		NewItem: func() state.Visitable { return new(OrderItem) },
+		Ranking: operators.Ranking{Name: "urgency",
+			Help: "only orders at risk, sorted by their most urgent risk, then by deadline, then oldest first"},
 		Filters: []operators.Filter{{Name: "state", Help: "state of any of the order's units",
 			Values: orderStates[:]}, locationFilter, skuFilter,
 			{Name: "at_risk", Help: "only orders that need manual attention", Values: []string{operators.FilterOn}},
@@ -52,6 +55,31 @@ type OrderItem struct {
 	Currency string        `v:"currency"`
 
 	Risks []string `v:"risks" since:"feature.Deadlines" rare:"true"` // why it needs a person
+
+	// The next deadline, which may have passed; null if the order has none.
+	Deadline *deadline.Next `v:"deadline" since:"feature.OrderDesk" rare:"true"`
+	// The order's first 5 lines.
+	Goods []ListedLine `v:"goods" since:"feature.OrderDesk" rare:"true"`
+}
+
+// ListedLine is a line of an order in a list.
+type ListedLine struct {
+	SKU      string `v:"sku"`
+	Quantity int64  `v:"quantity"` // ordered
+	Decimals int64  `v:"decimals"` // the decimal places of the quantity
+}
+
+// maxListedLines keeps a page small, since an order may have thousands of lines.
+const maxListedLines = 5
+
+// ListGoods returns what a list shows of some lines.
+func ListGoods(lines []orderrow.Line) (goods []ListedLine) {
+	for i := 0; i < len(lines) && len(goods) < maxListedLines; i++ {
+		if l := &lines[i]; l.Quantity > 0 {
+			goods = append(goods, ListedLine{SKU: l.SKU, Quantity: l.Quantity, Decimals: l.Decimals})
+		}
+	}
+	return goods
 }
 
 // countLine adds a line to the sums, and returns the states of its units as bits.
@@ -180,24 +208,39 @@ func (ls *lister) addOrderItem(r operators.Reader, to operators.Listing) {
 		}
 	}
 	if isWhole {
-		item.Risks = tagRisks(to, ls.inspector.FindRisks(r, h, lines))
+		item.Risks, item.Deadline = ls.tagRisks(r, to, h, lines)
 	}
-	if to.IsWanted() {
-		to.Show(new(item))
+	if !to.IsWanted() {
+		return
 	}
+	if isWhole && len(item.Risks) == 0 { // deadlines are dear, so the index has only those of orders at risk
+		item.Deadline = ls.inspector.FindNext(r, h, lines, &deadline.Findings{})
+	}
+	if operators.LevelOf(r) >= feature.OrderDesk {
+		isHidden := func(l orderrow.Line) bool { return !tenant.ShowsSKU(to, l.SKU) }
+		item.Goods = ListGoods(slices.DeleteFunc(slices.Clone(lines), isHidden))
+	} else { // the items of other nodes would lack these fields
+		item.Deadline = nil
+	}
+	to.Show(new(item))
 }
 
-func tagRisks(to operators.Listing, found deadline.Findings) []string {
+// tagRisks tags and ranks an order that is at risk. It returns the risks, and the deadline of such an order.
+func (ls *lister) tagRisks(r operators.Reader, to operators.Listing, h *orderrow.Head,
+	lines []orderrow.Line) (risks []string, next *deadline.Next) {
+	found := ls.inspector.FindRisks(r, h, lines)
 	for _, risk := range found.Risks {
 		to.Tag("risk", risk)
 	}
 	if len(found.Risks) > 0 {
 		to.Tag("at_risk", operators.FilterOn)
+		next = ls.inspector.FindNext(r, h, lines, &found)
+		operators.RankItem(to, deadline.RankUrgency(found.Risks, next))
 	}
 	if found.Until != 0 {
 		to.ReadAgain(found.Until)
 	}
-	return found.Risks
+	return found.Risks, next
 }
 
 const outcomeDecided = "decided"

@@ -80,7 +80,11 @@ func (o *reader) answerOrder(r operators.Reader, q *Question) (*orderrow.State, 
 		describePickup(order, a.Pickup)
 	}
 	a.History, a.Parked, a.Imported = order.ListHistory(), o.parking.CountParked(r), order.Head.ReadExtras().Imported
-	a.Deadlines, a.Hold = o.planDeadlines(r, order), head.ReadExtras().Hold
+	a.Deadlines = o.planDeadlines(r, order)
+	// The stored hold outlasts the order's last open unit, so that reopening it or voiding a shipment resumes no work.
+	if slices.ContainsFunc(a.Lines, func(l orderrow.Line) bool { return l.IsOpen() }) {
+		a.Hold = head.ReadExtras().Hold
+	}
 	if operators.LevelOf(r) >= feature.Parcels {
 		a.Shipments, a.Returns = o.shipmentList.listShipments(r, order), o.returnList.listReturns(r)
 	}

@@ -74,11 +74,24 @@ func NewBuyerQuestion(s *orderrow.State, e *event.OrderPlaced) *BuyerQuestion {
 // answer names a person. All nodes know the question from feature.BuyerConflicts on.
 type BuyerQuestion struct {
 	Key string `v:"key"` // see [terms.Terms.BuyerKey]
+
+	// The keys of all identifiers of one customer, in place of Key.
+	AnyOf []string `v:"any_of" since:"feature.OrderDesk" rare:"true"`
 }
 
 // BuyerAnswer answers a [BuyerQuestion].
 type BuyerAnswer struct {
 	Differs bool `v:"differs"` // false if the order no longer knows its buyer
+
+	Matches bool `v:"matches" since:"feature.OrderDesk" rare:"true"` // the buyer is known, and is among AnyOf
+}
+
+func (q *BuyerQuestion) compareBuyer(key string) *BuyerAnswer {
+	if len(q.AnyOf) == 0 {
+		return &BuyerAnswer{Differs: q.Key != key}
+	}
+	matches := slices.Contains(q.AnyOf, key)
+	return &BuyerAnswer{Differs: !matches, Matches: matches}
 }
 
 func (o *Allocation) answerBuyer(r operators.Reader, q *BuyerQuestion) (*BuyerAnswer, error) {
@@ -87,14 +100,14 @@ func (o *Allocation) answerBuyer(r operators.Reader, q *BuyerQuestion) (*BuyerAn
 		return nil, nil
 	}
 	if !head.Known { // it was placed without a buyer
-		return &BuyerAnswer{Differs: q.Key != ""}, nil
+		return q.compareBuyer(""), nil
 	}
 	if kept := o.buyerKeys.Stored(r, ""); kept != nil {
-		return &BuyerAnswer{Differs: q.Key != kept.Key}, nil
+		return q.compareBuyer(kept.Key), nil
 	}
 	if b := o.buyers.Stored(r, rowBuyer); b != nil { // its first attempt still runs
 		placed := terms.Terms{Customer: b.Customer, PaymentToken: b.PaymentToken}
-		return &BuyerAnswer{Differs: q.Key != placed.BuyerKey()}, nil
+		return q.compareBuyer(placed.BuyerKey()), nil
 	}
 	// The buyer was erased or has expired, or the order was decided below feature.OrderKeepsBuyer.
 	return &BuyerAnswer{}, nil

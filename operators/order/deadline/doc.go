@@ -5,7 +5,7 @@
 // or a closure can't leave an outdated one behind. Only a [Miss] has a row.
 //
 // Start at [Planner.AppendDeadlines] (plan.go), which dates a [Task] (task.go) in opening hours (calendar.go).
-// risk.go has the reasons for which an order is listed.
+// risk.go has the reasons for which an order is listed, and urgency.go the order of that list.
 package deadline
 
 //go:generate go run anabranch.dev/internal/visitgen .

@@ -34,7 +34,7 @@ type Inspector struct {
 // Findings are the risks of an order at one time.
 type Findings struct {
 	Risks []string   // sorted
-	Until state.Time // when time alone may add another, or 0
+	Until state.Time // when time alone may add another or change the order's urgency, or 0
 
 	now state.Time
 }
@@ -90,6 +90,9 @@ func (in *Inspector) FindRisks(r operators.Reader, h *orderrow.Head, lines []ord
 // noticedWithin is how soon after a deadline its miss is recorded, if the order's timer is set for it.
 const noticedWithin = 15 * state.Minute
 
+// replannedWithin is how soon lists follow a change of the policy or the opening hours, which moves deadlines.
+const replannedWithin = state.Hour
+
 // addUnnoticed adds the deadlines that the order sleeps through, because it was decided before they came into force.
 // Working deadlines out is dear, so it spares the young orders, which are most of the open ones.
 func (in *Inspector) addUnnoticed(r operators.Reader, h *orderrow.Head, f *Findings) {
@@ -106,7 +109,7 @@ func (in *Inspector) addUnnoticed(r operators.Reader, h *orderrow.Head, f *Findi
 		for _, d := range in.ListDeadlines(r) {
 			f.addAfter(d.Due+noticedWithin, d.AlertKind())
 		}
-		f.lookAgainAt(f.now + 4*noticedWithin) // the policy or the hours may change
+		f.lookAgainAt(f.now + replannedWithin)
 	}
 }
 

@@ -50,6 +50,9 @@ type Line struct {
 	Shares *Shares `v:"shares" since:"feature.MinorUnits" rare:"true"`
 }
 
+// IsOpen reports whether the line has goods that are neither shipped nor cancelled.
+func (l *Line) IsOpen() bool { return l.Waiting > 0 || len(l.Parts) > 0 || l.CountUnreserved() > 0 }
+
 // TakeFailed takes up to units from the failed ones, and returns how many.
 func (l *Line) TakeFailed(units int64) int64 {
 	l.NoteFailed()
