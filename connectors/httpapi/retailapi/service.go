@@ -20,6 +20,7 @@ type serviceAPI struct {
 	backend.Parts
 	homes     *homeFinder
 	hasAlerts bool // false if the topology has no actions
+	hasOrders bool
 }
 
 func addServiceRoutes(r *route.Router, parts backend.Parts) {
@@ -44,6 +45,13 @@ func addServiceRoutes(r *route.Router, parts backend.Parts) {
 	route.Add(r, route.Route{Pattern: "GET /v1/contacts/{contact}", Rule: rule,
 		ID: "get-contact", Summary: "Get a service contact, including its customer while the contact is open",
 		Description: onlyOwn}, a.getContact)
+	if q := findShipped(parts.Plan, "allocation", "order"); q != nil {
+		a.hasOrders = true
+		route.Add(r, route.Route{Pattern: "GET /v1/contacts/{contact}/order", Rule: rule,
+			ID: "get-contact-order", Summary: "Get the order that an open contact is about, if its customer placed it",
+			Description: onlyOwn + " The order has no sourcing decisions, staff, reasons or coordinates.",
+			Response:    r.Schemas.DescribeAnswer(q, "Order")}, a.getOrder)
+	}
 	route.Add(r, route.Route{Pattern: "POST /v1/contacts/{contact}/resolve", Rule: rule,
 		ID: "resolve-contact", Summary: "End a contact, and close its case", Description: onlyOwn}, a.resolveContact)
 	route.Add(r, route.Route{Pattern: "POST /v1/contacts/{contact}/transfer", Rule: rule,

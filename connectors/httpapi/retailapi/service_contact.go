@@ -38,6 +38,9 @@ type ContactCard struct {
 	Customer     *ContactCustomer `json:"customer,omitempty" doc:"absent if the contact is anonymous or has ended"`
 	Alerts       []ContactAlert   `json:"alerts" nullable:"false" doc:"alerts that action rules have sent to the agent about this contact"`
 	AlertsError  string           `json:"alerts_error,omitempty" doc:"why alerts could not be read; the rest of the response is complete"`
+	// Whether the contact's order can be opened; absent if the contact has no order. `unverified`: the order is unknown,
+	// or is not known to be this customer's. `unavailable`: that can't be checked now.
+	OrderAccess string `json:"order_access,omitempty" enum:"granted,unverified,unavailable"`
 }
 
 // ContactCustomer is what an agent may know of a customer.
@@ -91,13 +94,16 @@ func (a *serviceAPI) getContact(ctx context.Context, in *ContactInput) (*route.R
 	if err != nil {
 		return nil, err
 	}
+	if a.hasOrders && served.Order != "" {
+		card.OrderAccess = a.describeOrderAccess(ctx, served, person)
+	}
 	if person != nil {
 		if err := a.Audit.RecordCustomers(ctx, person.Profile.Customer); err != nil {
 			return nil, err
 		}
-		card.Customer = describeContactCustomer(person)
+		card.Customer = describeContactCustomer(person.View)
 		// Alerts come from the index of lists, which may be off or being rebuilt while a customer is on the line.
-		if alerts, err := a.listAlerts(ctx, served, person); err != nil {
+		if alerts, err := a.listAlerts(ctx, served, person.View); err != nil {
 			card.AlertsError = problem.Of("alerts", err).Detail
 		} else {
 			card.Alerts = alerts
@@ -107,19 +113,23 @@ func (a *serviceAPI) getContact(ctx context.Context, in *ContactInput) (*route.R
 }
 
 // findCustomer returns nil for a contact that is nobody's.
-func (a *serviceAPI) findCustomer(ctx context.Context, served *servedContact) (*customer.View, error) {
+func (a *serviceAPI) findCustomer(ctx context.Context, served *servedContact) (*person, error) {
 	if served.Identifier == "" {
 		return nil, nil
 	}
-	person, err := a.homes.findByKey(ctx, served.Identifier, profileOnly, connectors.Linearizable)
+	found, err := a.homes.findByKey(ctx, served.Identifier, profileOnly, connectors.Linearizable)
 	if p, isProblem := errors.AsType[*problem.Problem](err); isProblem && p.Status == http.StatusNotFound {
 		return nil, nil
 	}
 	if err != nil { // the cause would show a part of a pseudonym
-		return nil, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable,
-			"the contact's customer can't be read now; retry the request")
+		return nil, problemOfUnreadCustomer()
 	}
-	return person.View, nil
+	return found, nil
+}
+
+func problemOfUnreadCustomer() *problem.Problem {
+	return problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable,
+		"the contact's customer can't be read now; retry the request")
 }
 
 func describeContact(name string, v *service.ContactView) ServiceContact {

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/deadline"
 	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/orderrow"
 	"anabranch.dev/state"
@@ -125,17 +126,28 @@ func (r reading) narrowReservation(s order.ReservationState) (state.Visitable, e
 	return &s, nil
 }
 
-// mayHaveForeignLines spares most items a lookup of their order.
-func (v view) mayHaveForeignLines(item *order.OrderItem) bool {
-	if v.HasLocation(item.Location) || item.Lines == 1 {
+// mayShowForeignFacts reports whether an item may have the lines or the deadline of other locations. It spares most
+// items a lookup of their order.
+func (v view) mayShowForeignFacts(item *order.OrderItem) bool {
+	switch {
+	case v.HasLocation(item.Location):
+		return false
+	case v.isForeignDeadline(item.Deadline):
+		return true
+	case item.Lines == 1:
 		return false
 	}
-	return !v.hasEveryLocation(item.ServedBy) || slices.Contains(item.States, event.Failed) || slices.Contains(item.States, event.Backordered)
+	hasNoServer := func(s string) bool { return s != "reserved" && s != "shipped" && s != "returned" }
+	return !v.hasEveryLocation(item.ServedBy) || slices.ContainsFunc(item.States, hasNoServer)
+}
+
+func (v view) isForeignDeadline(d *deadline.Next) bool {
+	return d != nil && d.Location != "" && !v.HasLocation(d.Location)
 }
 
 // narrowItem sums the caller's lines. It returns nil if the filter skus has matched only others, which it would reveal.
 func (r reading) narrowItem(item order.OrderItem, skus []string) (state.Visitable, error) {
-	if !r.mayHaveForeignLines(&item) {
+	if !r.mayShowForeignFacts(&item) {
 		return &item, nil
 	}
 	s, share, err := r.readPart(item.Order)
@@ -157,6 +169,13 @@ func (r reading) narrowItem(item order.OrderItem, skus []string) (state.Visitabl
 	}
 	if !matches {
 		return nil, nil
+	}
+	if len(item.Goods) > 0 {
+		item.Goods = order.ListGoods(lines)
+	}
+	if r.isForeignDeadline(item.Deadline) {
+		own := selectItems(s.Deadlines, func(d *orderrow.Deadline) bool { return r.HasLocation(d.Location) })
+		item.Deadline = deadline.ChooseEarliest(own, s.PromisedBy)
 	}
 	return &item, nil
 }
