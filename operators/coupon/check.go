@@ -29,6 +29,13 @@ type Check struct {
 	Campaign   string     `v:"campaign"`
 	Brand      string     `v:"brand"`
 	ValidUntil state.Time `v:"valid_until"` // when the coupon expires
+
+	// The coupon's value as a percentage, or 0.
+	DiscountPercent state.Decimal `v:"discount_percent" since:"feature.CouponValues" rare:"true"`
+	// The coupon's value as an amount, or 0.
+	DiscountAmount state.Decimal `v:"discount_amount" since:"feature.CouponValues" rare:"true"`
+	// The currency of `discount_amount`.
+	Currency string `v:"currency" since:"feature.CouponValues" rare:"true"`
 }
 
 func (o *Coupon) queryCheck(r operators.Reader, q *CheckQuestion) (*CheckAnswer, error) {
@@ -42,5 +49,8 @@ func (o *Coupon) queryCheck(r operators.Reader, q *CheckQuestion) (*CheckAnswer,
 	}
 	reason := o.findObstacle(r, &s, q.Order, cmp.Or(q.Time, r.LogTime()))
 	check := Check{Accepted: reason == "", Reason: reason, Coupon: r.Key(), Campaign: s.Campaign, Brand: s.Brand, ValidUntil: s.ValidUntil}
+	if k := o.Campaigns.Get(r, s.Campaign); k != nil {
+		check.DiscountPercent, check.DiscountAmount, check.Currency = k.DiscountPercent, k.DiscountAmount, k.Currency
+	}
 	return &CheckAnswer{Check: check, Unfollowed: unfollowed}, nil
 }

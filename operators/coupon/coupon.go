@@ -31,6 +31,8 @@ type Coupon struct {
 	Policies operators.Broadcast[event.Policy]          `name:"policies"`
 	Deleted  operators.Broadcast[event.DeletedCampaign] `name:"deleted_campaigns"`
 
+	Campaigns operators.Broadcast[event.Campaign] `name:"coupon_campaigns"` // only for checks
+
 	states  operators.Table[State]            `name:"states" rows:"1" lifetime:"couponsKept" opts:"inline"`
 	answers operators.Table[event.Redemption] `name:"answers" lifetime:"couponsKept"` // row: see [answerRow]
 

@@ -52,6 +52,27 @@ func checkCoupons(e *event.Campaign) error {
 		return operators.Rejectf(reference.CodeInvalid, "campaign %s: per_person is %d, want at most %d", e.Campaign, e.PerPerson, maxPerPerson)
 	case len(e.Districts) > maxDistricts:
 		return operators.Rejectf(reference.CodeInvalid, "campaign %s: %d districts, want at most %d", e.Campaign, len(e.Districts), maxDistricts)
+	default:
+		return checkDiscount(e)
+	}
+	return nil
+}
+
+// checkDiscount needs no feature level, because below feature.CouponValues a campaign has no discount.
+func checkDiscount(e *event.Campaign) error {
+	switch {
+	case e.DiscountPercent < 0 || e.DiscountPercent > 100*state.One:
+		return operators.Rejectf(reference.CodeInvalid, "campaign %s: discount_percent is %s, want 0 to 100",
+			e.Campaign, e.DiscountPercent)
+	case e.DiscountAmount < 0 || e.DiscountAmount > event.MaxAmount:
+		return operators.Rejectf(reference.CodeInvalid, "campaign %s: discount_amount is %s, want 0 to 10,000,000,000",
+			e.Campaign, e.DiscountAmount)
+	case e.DiscountAmount > 0 && e.DiscountPercent > 0:
+		return operators.Rejectf(reference.CodeInvalid,
+			"campaign %s: it has both discount_percent and discount_amount; specify only one", e.Campaign)
+	case e.DiscountAmount > 0 && event.CheckCurrency(e.Currency) != nil:
+		return operators.Rejectf(reference.CodeInvalid,
+			"campaign %s: discount_amount needs a currency, such as EUR", e.Campaign)
 	}
 	return nil
 }

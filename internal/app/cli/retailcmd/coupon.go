@@ -35,4 +35,10 @@ func renderCouponCheck(a *coupon.Check, w *ui.Page) {
 	if a.Campaign != "" {
 		w.Printf("%s, id %s\n", nameCoupon(a.Campaign, a.Brand), a.Coupon)
 	}
+	switch {
+	case a.DiscountPercent > 0:
+		w.Printf("worth %s %% off\n", a.DiscountPercent)
+	case a.DiscountAmount > 0:
+		w.Printf("worth %s %s off\n", a.DiscountAmount, a.Currency)
+	}
 }
