@@ -31,6 +31,7 @@ func FeaturesWith(backtests Backtester) []httpapi.Feature {
 		{AddRoutes: addDecisionRoutes},
 		{AddRoutes: addQuoteRoutes},
 		{AddRoutes: addCouponRoutes},
+		{AddRoutes: addReturnRoutes},
 		{AddRoutes: addImportRoutes},
 		{AddRoutes: addCustomerRoutes},
 		{AddRoutes: addAlertRoutes},

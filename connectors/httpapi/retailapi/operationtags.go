@@ -5,7 +5,7 @@ import "anabranch.dev/connectors/httpapi/route"
 // operationTags group retail's operations in the OpenAPI document.
 var operationTags = []route.Tag{
 	{Name: "orders", Description: "Place, quote and change orders and reservations, and read their decisions.",
-		Resources: []string{"orders", "quotes", "reservations", "decisions", "sales", "totals", "bids"}},
+		Resources: []string{"orders", "quotes", "reservations", "decisions", "sales", "return-checks", "totals", "bids"}},
 	{Name: "stock", Description: "Stock levels, availability, deliveries and transfers.",
 		Resources: []string{"stock", "availability", "receipts", "transfers"}},
 	{Name: "master-data", Description: "Products, locations and staff, and imports of files.",

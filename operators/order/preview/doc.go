@@ -7,6 +7,8 @@
 // A query reads only one key. The answer therefore lists what the order would have asked SKUs and capacities, and the
 // asker comes back with their answers, until nothing is missing. Each turn begins anew. Every claim counts as granted.
 //
+// A return is previewed in the same way, to find a typing error before it becomes a dead letter; see returns.go.
+//
 // Start at [Operator].
 package preview
 

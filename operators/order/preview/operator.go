@@ -32,7 +32,7 @@ type Answer struct {
 	Capacities []event.AvailabilityRequested `v:"capacities"`
 }
 
-// Operator is the operator of orders with one more query. It uses only that operator's ports.
+// Operator is the operator of orders with two more queries. It uses only that operator's ports.
 type Operator struct {
 	*order.Allocation
 	orderQuery *operators.QueryPort
@@ -46,6 +46,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Allocation.Declare(d)
 	o.orderQuery = d.Queries[slices.IndexFunc(d.Queries, func(q *operators.QueryPort) bool { return q.Name == "order" })]
 	operators.Answers(d, Query, o.answerPreview)
+	operators.Answers(d, ReturnQuery, o.answerReturn)
 }
 
 func (o *Operator) answerPreview(r operators.Reader, q *Question) (*Answer, error) {

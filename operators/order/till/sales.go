@@ -52,7 +52,8 @@ type Sales struct {
 
 	rehearsalQuery operators.Query[rehearsal.Question, rehearsal.Answer] `name:"rehearsal" call:"rehearseImport"`
 
-	soldQuery operators.Query[SoldQuestion, SoldAnswer] `name:"sold" call:"answerSold"`
+	soldQuery   operators.Query[SoldQuestion, SoldAnswer]      `name:"sold" call:"answerSold"`
+	returnQuery operators.Query[ReturnQuestion, ReturnVerdict] `name:"return" call:"answerReturn"`
 
 	Products operators.Broadcast[event.Product] `name:"products"`
 	Policies operators.Broadcast[event.Policy]  `name:"policies"`
