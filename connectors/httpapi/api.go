@@ -30,6 +30,8 @@ type Config struct {
 	Decoder connectors.Decoder
 	// Encoder turns records of the live feed into JSON.
 	Encoder RecordEncoder
+	// OpenRecipient, if set, decrypts a customer's recipient for a customer card.
+	OpenRecipient func(typ, sealed string) (value string, ok bool)
 	// Features add their routes to those that any plan has. Without the features that know its operators,
 	// a plan's events, records, lookups and lists need a token with all rights.
 	Features []Feature
@@ -146,7 +148,8 @@ func buildRouter(mux *http.ServeMux, callers access.Authenticator, cfg Config) (
 	answers := backend.NewAnswers(stages, policy, cfg.Audit)
 	intake := backend.NewIntake(plan, cfg.Decoder, policy, cfg.MaxBodyBytes)
 	parts := backend.Parts{Plan: plan, Cluster: cluster, Decoder: cfg.Decoder, Stages: stages, Answers: answers,
-		Intake: intake, Audit: cfg.Audit, MaxBodyBytes: cfg.MaxBodyBytes, Timeout: cfg.Timeout}
+		Intake: intake, Audit: cfg.Audit, MaxBodyBytes: cfg.MaxBodyBytes, Timeout: cfg.Timeout,
+		OpenRecipient: cfg.OpenRecipient}
 
 	clusterapi.AddRoutes(r, cluster, cfg.Audit, cfg.Brokers)
 	addTokenRoute(r, cluster, cfg.Audit != nil)

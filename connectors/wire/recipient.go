@@ -102,14 +102,19 @@ func copyOpened[R any](e *Encoder, record *R, recipientsOf func(*R) *[]event.Rec
 	return &opened
 }
 
+// OpenRecipient decrypts one value. It returns false unless the encoder was given the type, and the key fits.
+func (e *Encoder) OpenRecipient(typ, sealed string) (value string, ok bool) {
+	if !slices.Contains(e.recipientTypes, typ) {
+		return "", false
+	}
+	return e.privacy.openRecipient(typ, sealed)
+}
+
 // openList omits a value that no version of the key opens, because an unwritable record would block the outbox for
 // ever. It names a value once, even if two versions of the key have sealed it.
 func (e *Encoder) openList(sealed []event.Recipient) (opened []event.Recipient) {
 	for _, r := range sealed {
-		if !slices.Contains(e.recipientTypes, r.Type) {
-			continue
-		}
-		value, ok := e.privacy.openRecipient(r.Type, r.Sealed)
+		value, ok := e.OpenRecipient(r.Type, r.Sealed)
 		if plain := (event.Recipient{Type: r.Type, Value: value}); ok && !slices.Contains(opened, plain) {
 			opened = append(opened, plain)
 		}

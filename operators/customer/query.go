@@ -19,6 +19,9 @@ type Question struct {
 
 	// GrantTime makes a standing say whether the identifier is contested for a grant of that time, sent by Brand.
 	GrantTime state.Time `v:"grant_time" since:"feature.Subjects" rare:"true"`
+
+	// Recipients adds the encrypted recipients to the profile. It has no effect with Brand.
+	Recipients bool `v:"recipients" since:"feature.StoreQueries" rare:"true"`
 }
 
 // View answers a [Question]. Building it only reads the home.
@@ -75,6 +78,9 @@ func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error)
 	v.Timeline = buildTimeline(v.Timeline)
 	v.Segments = o.querySegments(r, &v.Profile)
 	v.HeldOut, v.HoldOutTotals = o.listHoldOuts(r, id), in.ledgers.sumTotals(list)
+	if q.Recipients {
+		v.Profile.Recipients = in.recipients.listRecipients(m.Customer)
+	}
 	if q.Links {
 		v.Links, v.LinksTotal = in.roster.listLinks(m.Customer)
 	}

@@ -84,6 +84,8 @@ type Operator struct {
 
 	productQuery operators.Query[operators.NoQuestion, event.Product] `name:"product" call:"answerProduct"` // for the rights of brands
 
+	pricesQuery operators.Query[PricesQuestion, PricesAnswer] `name:"prices" call:"answerPrices"`
+
 	// For imports.
 	rehearsalQuery operators.Query[rehearsal.Question, rehearsal.Answer] `name:"rehearsal" call:"rehearseImport"`
 	weighedQuery   operators.Query[WeighedQuestion, WeighedAnswer]       `name:"weighed" call:"answerWeighed"`

@@ -20,6 +20,9 @@ type Parts struct {
 	Intake  *Intake
 	Audit   access.AuditFunc
 
+	// OpenRecipient decrypts a customer's recipient. It may be nil. Only a customer card may show the value.
+	OpenRecipient func(typ, sealed string) (value string, ok bool)
+
 	MaxBodyBytes int64
 	Timeout      time.Duration // of a request
 }

@@ -49,8 +49,8 @@ func addGuideRoutes(r *route.Router, parts backend.Parts) {
 		ID: "list-guide-alerts", Summary: "List the pending alerts for a store's associates, the most urgent first"},
 		a.listAlerts)
 	route.Add(r, route.Route{Pattern: "POST /v1/guide/cards", Rule: guidesOnly, ReadsOnly: true,
-		ID: "open-customer-card", Summary: "Get a customer card: viewed items, " +
-			"suggestions that are in stock, and consents", Description: onlyServed,
+		ID: "open-customer-card", Summary: "Get a customer card: tier, recipients, viewed items, " +
+			"suggestions that are in stock, prices and consents", Description: onlyServed,
 		Request: r.Schemas.DescribeType(reflect.TypeFor[guideCardRequest]())}, a.openCard)
 	route.Add(r, route.Route{Pattern: "POST /v1/guide/consents", Rule: guidesOnly,
 		ID: "record-consent", Summary: "Record a consent or opt-out that a customer has given to a store associate",

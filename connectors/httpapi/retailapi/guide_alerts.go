@@ -125,7 +125,7 @@ func (a *guideAPI) describeAlert(ctx context.Context, item *action.AlertItem, co
 	var served *servedCustomer
 	if item.About == action.AboutCustomer {
 		var err error
-		if served, err = a.findServedCustomer(ctx, typeCustomer, item.Customer); served == nil {
+		if served, err = a.findServedCustomer(ctx, typeCustomer, item.Customer, profileOnly); served == nil {
 			return shown, err
 		}
 		shown.Customer = served.Profile.Customer

@@ -29,15 +29,24 @@ type guideCardRequest struct {
 type GuideCard struct {
 	Customer string    `json:"customer" doc:"the customer's id"`
 	InStore  string    `json:"in_store,omitempty" doc:"the store that the customer is in now, if it is one of the token's stores"`
-	Zone     string    `json:"zone,omitempty"`
+	Zone     string    `json:"zone,omitempty" doc:"the zone that the customer is in now, if they are in the requested store and allows_advice is true"`
 	Since    time.Time `json:"since,omitzero" doc:"when the customer entered the store"`
 	IsOwn    bool      `json:"own" doc:"whether the token's employee is the customer's dedicated associate, or was the last to serve the customer"`
+
+	Tier       string           `json:"tier,omitempty" doc:"the customer's tier, such as silver; absent after an opt-out of profiling or automated decisions"`
+	Recipients []GuideRecipient `json:"recipients,omitempty" doc:"the identifiers by which your other systems know the customer; see privacy.recipient_types"`
 
 	AllowsAdvice bool           `json:"allows_advice" doc:"whether the customer consents to some marketing and has not opted out of profiling or automated decisions; if false, no items are returned"`
 	Consents     []GuideConsent `json:"consents" nullable:"false"` // the customer's consents
 
 	Interests   []GuideInterest   `json:"interests" nullable:"false" doc:"items that the customer has viewed but not bought, the strongest interest first"`
 	Suggestions []GuideSuggestion `json:"suggestions" nullable:"false" doc:"other recommended items that are in stock at the location, the best first"`
+}
+
+// GuideRecipient is an identifier by which other systems know a customer.
+type GuideRecipient struct {
+	Type  string `json:"type" doc:"the identifier type, such as account"`
+	Value string `json:"value" doc:"the normalised identifier, in plain text"`
 }
 
 // GuideConsent is a consent or a refusal.
@@ -55,6 +64,7 @@ type GuideInterest struct {
 	Reason    string       `json:"reason" enum:"in_cart,tried,favourite,viewed"` // how the customer showed interest
 	IsHere    bool         `json:"in_stock" doc:"whether the item is available to promise at the location"`
 	Elsewhere []GuidePlace `json:"elsewhere" nullable:"false" doc:"if in_stock is false: some locations where the item is available, the nearest first"`
+	Price     *GuidePrice  `json:"price,omitempty" doc:"the price at the location, if master data has one"`
 }
 
 // GuidePlace is another place that has an item.
@@ -65,8 +75,9 @@ type GuidePlace struct {
 
 // GuideSuggestion is an item to offer.
 type GuideSuggestion struct {
-	SKU    string `json:"sku"`
-	Reason string `json:"reason" doc:"why the item is suggested; the values are the same as for recommendations"`
+	SKU    string      `json:"sku"`
+	Reason string      `json:"reason" doc:"why the item is suggested; the values are the same as for recommendations"`
+	Price  *GuidePrice `json:"price,omitempty" doc:"the price at the location, if master data has one"`
 }
 
 // What fits a phone, and a talk on the shop floor.
@@ -85,14 +96,16 @@ func (a *guideAPI) openCard(ctx context.Context, in *backend.EventBody) (*route.
 	if err != nil {
 		return nil, err
 	}
-	served, err := a.requireServedCustomer(ctx, q.Type, q.Value)
+	withRecipients := detail{recipients: a.OpenRecipient != nil && a.Stages.HasLevel(feature.StoreQueries)}
+	served, err := a.requireServedCustomer(ctx, q.Type, q.Value, withRecipients)
 	if err != nil {
 		return nil, err
 	}
 	if err := a.Audit.RecordCustomers(ctx, served.Profile.Customer); err != nil {
 		return nil, err
 	}
-	card := describeCard(served)
+	card := describeCard(served, store)
+	card.Recipients = a.openRecipients(served.Profile.Recipients)
 	if card.AllowsAdvice {
 		question := &action.ShortlistQuestion{Profile: served.Profile, Location: store}
 		list, err := findShortlist(ctx, a.Stages, question, connectors.Stale)
@@ -107,16 +120,36 @@ func (a *guideAPI) openCard(ctx context.Context, in *backend.EventBody) (*route.
 		if err != nil {
 			return nil, problem.Of("stock", err)
 		}
+		if err := a.addPrices(ctx, &card, list); err != nil {
+			return nil, problem.Of("prices", err)
+		}
 	}
 	return &route.Response[GuideCard]{Index: served.index, Body: card}, nil
 }
 
-func describeCard(served *servedCustomer) GuideCard {
-	card := GuideCard{Customer: served.Profile.Customer, IsOwn: served.isOwn, Interests: []GuideInterest{}, Suggestions: []GuideSuggestion{}}
-	if at := served.presence; at != nil {
-		card.InStore, card.Zone, card.Since = at.Location, at.Zone, route.WallTime(at.Since)
+// openRecipients names a value once, even if two versions of the key have sealed it.
+func (a *guideAPI) openRecipients(sealed []event.Recipient) (opened []GuideRecipient) {
+	for _, r := range sealed {
+		value, ok := a.OpenRecipient(r.Type, r.Sealed)
+		if plain := (GuideRecipient{Type: r.Type, Value: value}); ok && !slices.Contains(opened, plain) {
+			opened = append(opened, plain)
+		}
 	}
+	return opened
+}
+
+func describeCard(served *servedCustomer, store string) GuideCard {
+	card := GuideCard{Customer: served.Profile.Customer, IsOwn: served.isOwn, Interests: []GuideInterest{}, Suggestions: []GuideSuggestion{}}
 	card.AllowsAdvice = served.allowsSomeAdvice()
+	if at := served.presence; at != nil {
+		card.InStore, card.Since = at.Location, route.WallTime(at.Since)
+		if card.AllowsAdvice && at.Location == store {
+			card.Zone = at.Zone
+		}
+	}
+	if !event.ConsentsAt(feature.Newest, served.Profile.Consents).OptedOut() { // a tier is a result of profiling
+		card.Tier = served.Profile.Value.Tier
+	}
 	card.Consents = route.MapBodies(served.Profile.Consents, func(x event.Consent) GuideConsent {
 		return GuideConsent{Purpose: x.Purpose, Medium: x.Medium, Brand: x.Brand, Granted: x.Granted, Time: route.WallTime(x.Time)}
 	})

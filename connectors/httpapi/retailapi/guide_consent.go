@@ -39,7 +39,7 @@ type GuideConsentOutcome struct {
 
 // recordConsent makes the event itself, because a guide knows no identifier of the customer and must not name any.
 func (a *guideAPI) recordConsent(ctx context.Context, in *consentInput) (*route.Response[GuideConsentOutcome], error) {
-	served, err := a.requireServedCustomer(ctx, typeCustomer, in.Body.Customer)
+	served, err := a.requireServedCustomer(ctx, typeCustomer, in.Body.Customer, profileOnly)
 	if err != nil {
 		return nil, err
 	}

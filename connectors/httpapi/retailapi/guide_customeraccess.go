@@ -23,8 +23,10 @@ type servedCustomer struct {
 
 // findServedCustomer returns a customer who is in one of the caller's stores or is the caller's own, and otherwise nil.
 // It does not tell a stranger from an employee, an erased person or a customer who is elsewhere.
-func (a *guideAPI) findServedCustomer(ctx context.Context, identifierType, value string) (*servedCustomer, error) {
-	found, err := a.people.findPerson(ctx, identifierType, value, profileOnly, connectors.Linearizable)
+func (a *guideAPI) findServedCustomer(
+	ctx context.Context, identifierType, value string, d detail,
+) (*servedCustomer, error) {
+	found, err := a.people.findPerson(ctx, identifierType, value, d, connectors.Linearizable)
 	if err != nil {
 		p, isProblem := errors.AsType[*problem.Problem](err)
 		switch {
@@ -49,8 +51,10 @@ func (a *guideAPI) findServedCustomer(ctx context.Context, identifierType, value
 }
 
 // requireServedCustomer is findServedCustomer for a request that is about this customer.
-func (a *guideAPI) requireServedCustomer(ctx context.Context, identifierType, value string) (*servedCustomer, error) {
-	served, err := a.findServedCustomer(ctx, identifierType, value)
+func (a *guideAPI) requireServedCustomer(
+	ctx context.Context, identifierType, value string, d detail,
+) (*servedCustomer, error) {
+	served, err := a.findServedCustomer(ctx, identifierType, value, d)
 	if served != nil || err != nil {
 		return served, err
 	}

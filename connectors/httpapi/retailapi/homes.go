@@ -63,7 +63,8 @@ const maxMoves = 8
 // queryHome queries a home and follows the customer's moves. It returns nil while they are in transit.
 func (h *homeFinder) queryHome(ctx context.Context, home, key string, d detail, consistency connectors.Consistency) (*person, error) {
 	for range maxMoves {
-		view, index, err := backend.Query[customer.View](ctx, h.stages, "customer", "customer", home, &customer.Question{Identifier: key, Links: d.links, Brand: d.brand}, consistency)
+		question := &customer.Question{Identifier: key, Links: d.links, Brand: d.brand, Recipients: d.recipients}
+		view, index, err := backend.Query[customer.View](ctx, h.stages, "customer", "customer", home, question, consistency)
 		switch {
 		case errors.Is(err, connectors.ErrNotFound):
 			return nil, nil

@@ -32,6 +32,8 @@ type person struct {
 type detail struct {
 	links bool
 	brand string // only what they did with it; a person who did nothing is not found
+
+	recipients bool // also their encrypted recipients
 }
 
 var (

@@ -115,6 +115,9 @@ type Node struct {
 	Metrics *metrics.Registry
 	Archive *archive.Config // nil if there is none
 
+	// OpenRecipient decrypts a recipient of one of the configured types, for customer cards.
+	OpenRecipient func(typ, sealed string) (value string, ok bool)
+
 	parts  node.Config
 	key    wire.Key
 	broker *kafka.Config // nil if the output does not go to Kafka
@@ -190,6 +193,7 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 		return nil, parts, err
 	}
 	n = &Node{ID: cfg.ID, Plan: cfg.Plan, Topics: cfg.Topics, Decoder: decoder, Encoder: apiEncoder, Metrics: cfg.Metrics, key: cfg.Key}
+	n.OpenRecipient = kafkaEncoder.OpenRecipient
 	if usesKafka {
 		n.broker = &cfg.Kafka
 	}

@@ -8,7 +8,7 @@ import (
 	"anabranch.dev/internal/lib/feature"
 )
 
-// newEncoders returns two encoders, because no token may see recipients.
+// newEncoders returns two encoders, because the live feed must not show recipients.
 func (cfg *Config) newEncoders(pseudonyms *wire.Pseudonymiser) (forAPI, forKafka *wire.Encoder, err error) {
 	settings := wire.EncoderConfig{Cluster: cfg.Cluster, Topics: cfg.Topics, Program: cfg.Version, Privacy: pseudonyms}
 	forAPI, err = wire.NewEncoder(settings)

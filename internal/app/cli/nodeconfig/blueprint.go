@@ -42,6 +42,7 @@ func (b Blueprint) Complete(cfg *assembly.Config, plan *topology.Plan) {
 func (b Blueprint) NewHandler(n *assembly.Node, cfg httpapi.Config) (http.Handler, error) {
 	cfg.Version, cfg.Features = b.Version, b.Features
 	cfg.Cluster, cfg.Plan, cfg.Decoder, cfg.Encoder = n, n.Plan, n.Decoder, n.Encoder
+	cfg.OpenRecipient = n.OpenRecipient
 	cfg.Metrics, cfg.CountUnknownParameter = n.Metrics.Handler(), n.Metrics.CountUnknownParameter
 	handler, err := httpapi.New(cfg)
 	if err != nil {
