@@ -28,6 +28,22 @@ type ProposalItem struct {
 	Currency   string           `v:"currency"`
 	State      string           `v:"state"`  // open, accepted or declined; empty if it is on no worklist, and so can't be answered
 	Answer     *worklist.Answer `v:"answer"` // the response to the proposal, if any
+
+	// The units to transfer, buy or clear; 0 for a price change. Unlike `quantity`, it excludes the stock that a store
+	// already has for `add` and `deepen`.
+	TaskQuantity int64  `v:"task_quantity"`
+	FromPool     string `v:"from_pool"` // for a transfer, the sending pool
+
+	Price     state.Decimal `v:"price"`     // for a price change, the current price in `currency`, or 0 if none is known
+	Suggested state.Decimal `v:"suggested"` // for a price change, the new price
+	Channels  []string      `v:"channels"`  // the channels that charge `price`; empty if `price` is not channel-specific
+	Campaign  string        `v:"campaign"`  // the campaign for which the price should change, if any
+
+	// The stock of the proposal's pool. For `add` and `deepen` it covers the whole store, and for a price change all
+	// locations concerned. Null for a search term, or if the token lacks the location.
+	Stock *StockFigures `v:"stock"`
+	// For a transfer, the stock of the sending pool. Null if the token lacks that location.
+	FromStock *StockFigures `v:"from_stock"`
 }
 
 func describeProposals(read func(operators.Reader, operators.Listing)) []operators.List {
@@ -59,13 +75,19 @@ type proposalListing struct {
 	operators.Listing
 	r         operators.Reader
 	worklists *worklist.Reporter
+	figures   *itemFigures // nil for search terms, which have neither stock nor a price
 }
 
 // addTo lists the proposal with its stake and its answer. detail is as in toProposal.
 func (p ProposalItem) addTo(to proposalListing, at state.Time, detail string) {
-	if entry := to.worklists.FindEntry(to.r, new(p.toProposal(detail))); entry != nil {
+	proposal := p.toProposal(detail)
+	p.TaskQuantity, p.FromPool, p.Campaign = cmp.Or(p.TaskQuantity, p.Quantity), proposal.Line.FromPool, proposal.Line.Campaign
+	if entry := to.worklists.FindEntry(to.r, &proposal); entry != nil {
 		line := &entry.Proposal.Line
 		p.Confidence, p.Stake, p.Currency, p.State = line.Confidence, line.Stake, line.Currency, event.ProposalOpen
+		if p.Kind == event.ProposalPriceUp || p.Kind == event.ProposalPriceDown {
+			p.Price, p.Suggested = line.Price, line.Suggested
+		}
 		if entry.Answer != nil {
 			p.State, p.Answer = entry.Answer.Outcome, new(*entry.Answer)
 		}
@@ -76,6 +98,9 @@ func (p ProposalItem) addTo(to proposalListing, at state.Time, detail string) {
 	to.Tag("state", p.State)
 	to.Tag(operators.FilterLocation, p.Location)
 	to.Tag(operators.FilterLocation, p.From)
+	if to.figures != nil && to.IsWanted() {
+		to.figures.completeItem(&p)
+	}
 	to.Show(&p)
 }
 
@@ -83,8 +108,9 @@ func (p ProposalItem) addTo(to proposalListing, at state.Time, detail string) {
 func (o *Operator) Lists() []operators.List { return describeProposals(o.addProposalItems) }
 
 func (o *Operator) addProposalItems(r operators.Reader, listing operators.Listing) {
-	to := proposalListing{listing, r, &o.Worklists}
 	head, _ := o.heads.Get(r, "")
+	few, _ := o.fewPlaces.Get(r, "")
+	to := proposalListing{listing, r, &o.Worklists, &itemFigures{o: o, r: r, reviewed: head.Reviewed, few: few.Places}}
 	base := ProposalItem{SKU: r.Key(), Decimals: o.readProduct(r).Decimals}
 	for _, change := range head.Repriced {
 		p := base
@@ -108,10 +134,10 @@ func (o *Operator) addProposalItems(r operators.Reader, listing operators.Listin
 		}
 		if at.Delisted && at.Stock.Free > 0 {
 			p.Kind, p.Because = event.AssortmentRemove, fmt.Sprintf("nothing has sold for %d days or more", at.Unsold/state.Day)
+			p.TaskQuantity = at.Stock.Free
 			p.addTo(to, head.Reviewed, "")
 		}
 	}
-	few, _ := o.fewPlaces.Get(r, "")
 	for i := range few.Places {
 		addPlace("", &few.Places[i])
 	}
@@ -161,7 +187,7 @@ func (o *Catchment) Lists() []operators.List {
 	return describeProposals(func(r operators.Reader, to operators.Listing) {
 		o.searches.Each(r, "", func(_ string, d *Demand) {
 			if d.Query != "" {
-				d.addItem(r, proposalListing{to, r, &o.Worklists}, ProposalItem{Kind: event.AssortmentAdd, Location: readStore(r), Query: d.Query}, 0)
+				d.addItem(r, proposalListing{to, r, &o.Worklists, nil}, ProposalItem{Kind: event.AssortmentAdd, Location: readStore(r), Query: d.Query}, 0)
 			}
 		})
 	})

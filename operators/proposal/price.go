@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
@@ -99,7 +100,7 @@ func (tx *txn) suggestPrice(kind string, f *forecast, prices []event.ChannelPric
 	}
 	e := &event.PriceSuggested{SKU: tx.c.Key(), Kind: kind, Outlook: tx.describeForecast(f, tx.gradePrice(kind, f))}
 	if len(prices) > 0 {
-		prices = tx.sortByWorth(prices)
+		prices = tx.o.sortByWorth(tx.c, prices, tx.now)
 		base, factor := prices[0], state.One+tx.policy.PriceStep
 		if kind == event.PriceDown {
 			base, factor = prices[len(prices)-1], state.One-tx.policy.PriceStep
@@ -110,10 +111,10 @@ func (tx *txn) suggestPrice(kind string, f *forecast, prices []event.ChannelPric
 }
 
 // sortByWorth orders prices of several currencies by today's rates. If one is missing they stay as they are.
-func (tx *txn) sortByWorth(prices []event.ChannelPrice) []event.ChannelPrice {
+func (o *Operator) sortByWorth(r operators.Reader, prices []event.ChannelPrice, now state.Time) []event.ChannelPrice {
 	worth := map[event.ChannelPrice]state.Decimal{}
 	for _, p := range prices {
-		converted, known := reference.Convert(tx.c, tx.o.ExchangeRates, p.Price, p.Currency, prices[0].Currency, tx.now)
+		converted, known := reference.Convert(r, o.ExchangeRates, p.Price, p.Currency, prices[0].Currency, now)
 		if worth[p] = converted; !known {
 			return prices
 		}
@@ -121,15 +122,18 @@ func (tx *txn) sortByWorth(prices []event.ChannelPrice) []event.ChannelPrice {
 	return slices.SortedStableFunc(slices.Values(prices), func(a, b event.ChannelPrice) int { return cmp.Compare(worth[a], worth[b]) })
 }
 
-// listPrices returns the prices in force, the lowest first.
-func (tx *txn) listPrices() (prices []event.ChannelPrice) {
-	tx.o.Prices.Scan(tx.c, reference.PriceRow(tx.c.Key(), ""), func(_ string, p *event.Price) bool {
-		if p.SKU != tx.c.Key() { // SKUs may hold slashes
+// listPrices returns the prices in force, and has the SKU reviewed when a price begins or ends.
+func (tx *txn) listPrices() []event.ChannelPrice { return tx.o.readPrices(tx.c, tx.now, tx.reviewBy) }
+
+// readPrices returns the prices in force, the lowest first. It passes the start and end of every price to noteTime.
+func (o *Operator) readPrices(r operators.Reader, now state.Time, noteTime func(state.Time)) (prices []event.ChannelPrice) {
+	o.Prices.Scan(r, reference.PriceRow(r.Key(), ""), func(_ string, p *event.Price) bool {
+		if p.SKU != r.Key() { // SKUs may hold slashes
 			return true
 		}
-		tx.reviewBy(p.From)
-		tx.reviewBy(p.Until)
-		if p.From <= tx.now && (p.Until == 0 || tx.now < p.Until) {
+		noteTime(p.From)
+		noteTime(p.Until)
+		if p.From <= now && (p.Until == 0 || now < p.Until) {
 			prices = append(prices, event.ChannelPrice{Channel: p.Channel, Price: p.Price, Currency: p.Currency})
 		}
 		return true

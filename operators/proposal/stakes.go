@@ -69,7 +69,7 @@ func (a *appraisal) addProposal(item ProposalItem, detail string) *worklist.Line
 	if a.product == nil {
 		a.product, a.prices = a.o.readProduct(a.c), a.listPrices()
 		if len(a.prices) > 1 {
-			a.prices = a.sortByWorth(a.prices)
+			a.prices = a.o.sortByWorth(a.c, a.prices, a.now)
 		}
 	}
 	item.SKU, item.Decimals = a.c.Key(), a.product.Decimals
