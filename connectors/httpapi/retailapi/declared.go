@@ -119,5 +119,19 @@ var proposalEntries = []accessEntry{
 			return nil
 		}}
 	}),
-	fixedEntry(answerAccess{}, &proposal.ProposalItem{}, &event.Campaign{}),
+	entryFor(func(p *proposal.ProposalItem) answerAccess {
+		return answerAccess{forLocations: func(r reading) (state.Visitable, error) { return r.narrowProposal(*p), nil }}
+	}),
+	fixedEntry(answerAccess{}, &event.Campaign{}),
+}
+
+// narrowProposal hides the stock and sales at the other end of a transfer.
+func (v view) narrowProposal(p proposal.ProposalItem) *proposal.ProposalItem {
+	if !v.HasLocation(p.Location) {
+		p.Stock = nil
+	}
+	if !v.HasLocation(p.From) {
+		p.FromStock = nil
+	}
+	return &p
 }
