@@ -44,6 +44,8 @@ func (k *checker) checkCondition(field, text string, v *Vocabulary, compile func
 	}
 	e, fault := compile(text)
 	switch {
+	case fault != nil && k.detail:
+		k.addExpressionFault(field, v.adviseOnFault(text, fault))
 	case fault != nil:
 		k.addExpressionFault(field, fault)
 	case isStrict && e.meter != nil:

@@ -3,6 +3,7 @@ package retailapi
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -52,17 +53,52 @@ type ConditionTerms struct {
 type ConditionVariable struct {
 	Name string `json:"name"` // the variable's name
 	Kind string `json:"kind" doc:"text, number, flag or texts"`
+
+	Values []string `json:"values,omitempty" doc:"the known values of a text, or of a list's entries, under the active policies"`
+	Open   bool     `json:"open,omitempty" doc:"whether other values than the known ones can occur"`
+	List   string   `json:"list,omitempty" doc:"the list whose ids are the known values, such as locations"`
 }
 
 func (a *conditionAPI) listTerms(ctx context.Context, _ *struct{}) (*route.Response[ConditionTerms], error) {
+	known, err := a.readKnownValues(ctx)
+	if err != nil {
+		return nil, problem.Of("condition terms", err)
+	}
 	variables := map[policy.Use][]ConditionVariable{}
 	for _, use := range []policy.Use{policy.UseSegment, policy.UseRule, policy.UseItem} {
 		for _, v := range use.ListVariables() {
-			variables[use] = append(variables[use], ConditionVariable{Name: v.Name, Kind: v.Kind.String()})
+			k := known[v.Name]
+			variables[use] = append(variables[use],
+				ConditionVariable{Name: v.Name, Kind: v.Kind.String(), Values: k.Values, Open: k.IsOpen, List: k.List})
 		}
 	}
 	terms := ConditionTerms{Variables: variables, Triggers: event.Triggers, Purposes: event.ConsentPurposes, Media: event.ContactMedia}
 	return backend.RespondWithIndex(ctx, a.Cluster, "condition terms", terms)
+}
+
+// readKnownValues reads two policies that a marketer may not read, and passes on only the names that they declare.
+func (a *conditionAPI) readKnownValues(ctx context.Context) (map[string]policy.KnownValues, error) {
+	value, err := a.readPolicy(ctx, policy.NameValue)
+	if err != nil {
+		return nil, err
+	}
+	traits, err := a.readPolicy(ctx, policy.NameTraits)
+	if err != nil {
+		return nil, err
+	}
+	return policy.ListKnownValues(value.Value, traits.Traits), nil
+}
+
+// readPolicy reads stale, so that it needs no leader.
+func (a *conditionAPI) readPolicy(ctx context.Context, name string) (*event.Policy, error) {
+	answer, _, err := backend.Query[policy.Answer](ctx, a.Stages, "policy", "policy", name, &policy.Question{}, connectors.Stale)
+	if errors.Is(err, connectors.ErrNotFound) { // the replica runs a build from before this policy
+		return policy.Default(name), nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read policy %s: %w", name, err)
+	}
+	return &answer.Current, nil
 }
 
 // ConditionDraft is a condition that somebody is writing.
@@ -74,11 +110,13 @@ type ConditionDraft struct {
 	Brand   string     `json:"brand,omitempty" doc:"the brand that the consent must cover"`
 }
 
-// ConditionCheck has one of its fields, or none for a good condition on items.
+// ConditionCheck has a fault, dependencies or an audience. It is empty for a good condition on items.
 type ConditionCheck struct {
 	Fault     string             `json:"fault,omitempty" doc:"why a policy with this condition would be rejected, such as: name at 1:9: customer.age is not a known variable"`
 	DependsOn []string           `json:"depends_on,omitempty" doc:"variables that have a value only when a trigger occurs, so matching customers can't be counted"`
 	Audience  *audience.Audience `json:"audience,omitempty"` // the customers who match the condition
+
+	Suggestion string `json:"suggestion,omitempty" doc:"with a fault: the condition with and, or, not and = replaced by &&, ||, ! and ==, if that corrects its syntax"`
 }
 
 type conditionInput struct {
@@ -119,6 +157,9 @@ func (a *conditionAPI) judgeDraft(ctx context.Context, d ConditionDraft, consist
 	}
 	q.Condition, check.Fault, err = policy.NewTrial(d.Use, d.When, feature.Newest)
 	check.Fault = problem.TruncateDetail(check.Fault)
+	if check.Fault != "" {
+		check.Suggestion, err = d.Use.SuggestCondition(d.When)
+	}
 	if q.Condition == nil || d.Use == policy.UseItem {
 		return check, err
 	}
