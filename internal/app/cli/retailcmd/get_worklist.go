@@ -21,18 +21,22 @@ func renderWorklist(list *worklist.Worklist, w *ui.Page) {
 	if len(list.Items) == 0 {
 		return
 	}
-	table := ui.NewTable(">ITEM", "KIND", "FROM", "SKU", "POOL", ">QUANTITY", ">NEW PRICE", ">STAKE", "CONFIDENCE")
+	table := ui.NewTable(">ITEM", "KIND", "FROM", "SKU", "POOL", ">QUANTITY", ">PRICE", ">NEW PRICE", ">STAKE", "CONFIDENCE")
 	for i, item := range list.Items {
 		for _, l := range item.Lines {
-			price, stake := "-", "no price"
+			quantity, price, suggested, stake := "-", "-", "-", "no price"
+			if item.Kind != event.ProposalPriceUp && item.Kind != event.ProposalPriceDown {
+				quantity = fmt.Sprintf("%d", event.InUnits(l.Quantity, l.Decimals))
+			}
 			if l.Suggested > 0 {
-				price = l.Suggested.String()
+				price = joinNonEmpty(l.Price.String(), " ", l.Currency)
+				suggested = joinNonEmpty(l.Suggested.String(), " ", l.Currency)
 			}
 			if l.Price > 0 {
 				stake = formatEstimate(l.Stake, l.Currency)
 			}
 			table.AddRow(i+1, item.Kind, cmp.Or(item.From, "-"), cmp.Or(l.SKU, ui.QuoteText(l.Query)), cmp.Or(l.Pool, "-"),
-				fmt.Sprintf("%d", event.InUnits(l.Quantity, l.Decimals)), price, stake, cmp.Or(l.Confidence, "-"))
+				quantity, price, suggested, stake, cmp.Or(l.Confidence, "-"))
 		}
 	}
 	w.Println()
