@@ -37,8 +37,10 @@ func ListKnownValues(value *event.ValuePolicy, traits *event.TraitsPolicy) map[s
 		segmentVariables[segmentTrend].Name:        {Values: event.Trends},
 		segmentVariables[segmentTraits].Name:       {Values: traitValues},
 		segmentVariables[segmentEntitlements].Name: {Values: slices.Compact(entitlements)},
+		segmentVariables[segmentChannels].Name:     {Values: event.ChannelClasses},
 		segmentVariables[segmentMedia].Name:        {Values: event.ContactMedia, IsOpen: true},
 		actionVariables[TriggerKind].Name:          {Values: event.Triggers},
+		actionVariables[TriggerChannel].Name:       {Values: event.ChannelClasses, IsOpen: true},
 		actionVariables[TriggerLocation].Name:      {List: "locations", IsOpen: true},
 	}
 }
