@@ -3,6 +3,7 @@
 package index
 
 import (
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
@@ -30,15 +31,27 @@ func (x *Part) Visit(v state.Visitor) {
 func (x *Item) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Int(int64(x.Time)).Bytes(x.ID).Uint(x.KeyHash).Nested(e, x.Content.Value, x.Content.Raw))
+		if e.Level() >= feature.RankedLists && (x.Rank != 0) {
+			e.End(e.Fields(1).Uint(x.Rank))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).Int((*int64)(&x.Time)).Bytes(&x.ID).Uint(&x.KeyHash).Nested(&x.Content.Raw)
+		if d.Level() >= feature.RankedLists && d.VisitsRare(false) {
+			d.Fields(1).Uint(&x.Rank)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(28+len(x.ID)).AddNested(x.Content.Value, &x.Content.Raw)
+		if b.Level() >= feature.RankedLists && (x.Rank != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.Time("time", &x.Time)
 		v.Bytes("id", &x.ID)
 		v.Uint("key_hash", &x.KeyHash)
 		v.Nested("content", x.Content.Value, &x.Content.Raw)
+		if v.Level() >= feature.RankedLists && state.VisitsRare(v, x.Rank != 0) {
+			v.Uint("rank", &x.Rank)
+		}
 	}
 }
 

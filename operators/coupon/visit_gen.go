@@ -60,6 +60,7 @@ func (o *Coupon) Declare(d *operators.Declaration) {
 	o.Presented.Since = feature.Coupons
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.Deleted = operators.Reads[event.DeletedCampaign](d, "deleted_campaigns")
+	o.Campaigns = operators.Reads[event.Campaign](d, "coupon_campaigns")
 	o.states = operators.Keeps[State](d, "states", operators.Inline(), operators.MaxRows(1), operators.Lifetime(couponsKept))
 	o.answers = operators.Keeps[event.Redemption](d, "answers", operators.Lifetime(couponsKept))
 	o.Changed = operators.On(d, "use.changed", o.followOrder)
@@ -198,10 +199,19 @@ func (x *CheckAnswer) Visit(v state.Visitor) {
 func (x *Check) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Bool(x.Accepted).String(x.Reason).String(x.Coupon).String(x.Campaign).String(x.Brand).Int(int64(x.ValidUntil)))
+		if e.Level() >= feature.CouponValues && (x.DiscountPercent != 0 || x.DiscountAmount != 0 || x.Currency != "") {
+			e.End(e.Fields(3).Int(int64(x.DiscountPercent)).Int(int64(x.DiscountAmount)).String(x.Currency))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).Bool(&x.Accepted).String(&x.Reason).String(&x.Coupon).String(&x.Campaign).String(&x.Brand).Int((*int64)(&x.ValidUntil))
+		if d.Level() >= feature.CouponValues && d.VisitsRare(false) {
+			d.Fields(3).Int((*int64)(&x.DiscountPercent)).Int((*int64)(&x.DiscountAmount)).String(&x.Currency)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(30 + len(x.Reason) + len(x.Coupon) + len(x.Campaign) + len(x.Brand))
+		if b.Level() >= feature.CouponValues && (x.DiscountPercent != 0 || x.DiscountAmount != 0 || x.Currency != "") {
+			b.Add(23 + len(x.Currency))
+		}
 	} else {
 		v.Bool("accepted", &x.Accepted)
 		v.String("reason", &x.Reason)
@@ -209,6 +219,11 @@ func (x *Check) Visit(v state.Visitor) {
 		v.String("campaign", &x.Campaign)
 		v.String("brand", &x.Brand)
 		v.Time("valid_until", &x.ValidUntil)
+		if v.Level() >= feature.CouponValues && state.VisitsRare(v, x.DiscountPercent != 0 || x.DiscountAmount != 0 || x.Currency != "") {
+			v.Decimal("discount_percent", &x.DiscountPercent)
+			v.Decimal("discount_amount", &x.DiscountAmount)
+			v.String("currency", &x.Currency)
+		}
 	}
 }
 

@@ -854,11 +854,14 @@ func (x *Question) Visit(v state.Visitor) {
 		if e.Level() >= feature.ShownLinks {
 			e.End(e.Fields(1).Bool(x.Links))
 		}
-		if e.Level() >= feature.BrandCustomers && (x.Brand != "" || x.GrantTime != 0) {
+		if e.Level() >= feature.BrandCustomers && (x.Brand != "" || x.GrantTime != 0 || x.Recipients) {
 			e.End(e.Fields(1).String(x.Brand))
 		}
-		if e.Level() >= feature.Subjects && (x.GrantTime != 0) {
+		if e.Level() >= feature.Subjects && (x.GrantTime != 0 || x.Recipients) {
 			e.End(e.Fields(1).Int(int64(x.GrantTime)))
+		}
+		if e.Level() >= feature.StoreQueries && (x.Recipients) {
+			e.End(e.Fields(1).Bool(x.Recipients))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Identifier)
@@ -871,27 +874,36 @@ func (x *Question) Visit(v state.Visitor) {
 		if d.Level() >= feature.Subjects && d.VisitsRare(false) {
 			d.Fields(1).Int((*int64)(&x.GrantTime))
 		}
+		if d.Level() >= feature.StoreQueries && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Recipients)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5 + len(x.Identifier))
 		if b.Level() >= feature.ShownLinks {
 			b.Add(1)
 		}
-		if b.Level() >= feature.BrandCustomers && (x.Brand != "" || x.GrantTime != 0) {
+		if b.Level() >= feature.BrandCustomers && (x.Brand != "" || x.GrantTime != 0 || x.Recipients) {
 			b.Add(5 + len(x.Brand))
 		}
-		if b.Level() >= feature.Subjects && (x.GrantTime != 0) {
+		if b.Level() >= feature.Subjects && (x.GrantTime != 0 || x.Recipients) {
 			b.Add(9)
+		}
+		if b.Level() >= feature.StoreQueries && (x.Recipients) {
+			b.Add(1)
 		}
 	} else {
 		v.String("identifier", &x.Identifier)
 		if v.Level() >= feature.ShownLinks {
 			v.Bool("links", &x.Links)
 		}
-		if v.Level() >= feature.BrandCustomers && state.VisitsRare(v, x.Brand != "" || x.GrantTime != 0) {
+		if v.Level() >= feature.BrandCustomers && state.VisitsRare(v, x.Brand != "" || x.GrantTime != 0 || x.Recipients) {
 			v.String("brand", &x.Brand)
 		}
-		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.GrantTime != 0) {
+		if v.Level() >= feature.Subjects && state.VisitsRare(v, x.GrantTime != 0 || x.Recipients) {
 			v.Time("grant_time", &x.GrantTime)
+		}
+		if v.Level() >= feature.StoreQueries && state.VisitsRare(v, x.Recipients) {
+			v.Bool("recipients", &x.Recipients)
 		}
 	}
 }

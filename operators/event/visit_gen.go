@@ -1065,6 +1065,20 @@ func (x *VisitorErased) Visit(v state.Visitor) {
 	}
 }
 
+func (x *VerifiedAuthor) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Kind).String(x.Name).String(x.Subject))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Kind).String(&x.Name).String(&x.Subject)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15 + len(x.Kind) + len(x.Name) + len(x.Subject))
+	} else {
+		v.String("kind", &x.Kind)
+		v.String("name", &x.Name)
+		v.String("subject", &x.Subject)
+	}
+}
+
 func (x *BidPricePolicy) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Bool(x.Enabled).Int(int64(x.Horizon)).Int(int64(x.SellThrough)).Int(int64(x.Margin)))
@@ -1384,11 +1398,14 @@ func (x *OrderChanged) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Order).String(x.Change).Int(int64(x.At)).String(x.Document).String(x.Location).String(x.Because).Int(int64(x.Until)).
 			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
-		if e.Level() >= feature.Interventions && (x.Author != "" || x.Reason != "" || x.Transfer != "") {
+		if e.Level() >= feature.Interventions && (x.Author != "" || x.Reason != "" || x.Transfer != "" || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(2).String(x.Author).String(x.Reason))
 		}
-		if e.Level() >= feature.ShipToStore && (x.Transfer != "") {
+		if e.Level() >= feature.ShipToStore && (x.Transfer != "" || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).String(x.Transfer))
+		}
+		if e.Level() >= feature.VerifiedAuthors && (x.VerifiedAuthor != nil) {
+			e.End(e.Fields(1).Optional(e, x.VerifiedAuthor != nil, x.VerifiedAuthor))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(7).String(&x.Order).String(&x.Change).Int((*int64)(&x.At)).String(&x.Document).String(&x.Location).String(&x.Because).Int((*int64)(&x.Until))
@@ -1399,14 +1416,20 @@ func (x *OrderChanged) Visit(v state.Visitor) {
 		if d.Level() >= feature.ShipToStore && d.VisitsRare(false) {
 			d.Fields(1).String(&x.Transfer)
 		}
+		if d.Level() >= feature.VerifiedAuthors && d.VisitsRare(false) {
+			state.VisitOptional(v, "verified_author", &x.VerifiedAuthor)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(48+len(x.Order)+len(x.Change)+len(x.Document)+len(x.Location)+len(x.Because)).
 			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
-		if b.Level() >= feature.Interventions && (x.Author != "" || x.Reason != "" || x.Transfer != "") {
+		if b.Level() >= feature.Interventions && (x.Author != "" || x.Reason != "" || x.Transfer != "" || x.VerifiedAuthor != nil) {
 			b.Add(10 + len(x.Author) + len(x.Reason))
 		}
-		if b.Level() >= feature.ShipToStore && (x.Transfer != "") {
+		if b.Level() >= feature.ShipToStore && (x.Transfer != "" || x.VerifiedAuthor != nil) {
 			b.Add(5 + len(x.Transfer))
+		}
+		if b.Level() >= feature.VerifiedAuthors && (x.VerifiedAuthor != nil) {
+			b.Add(5).AddStruct(x.VerifiedAuthor != nil, x.VerifiedAuthor)
 		}
 	} else {
 		v.String("order", &x.Order)
@@ -1417,12 +1440,15 @@ func (x *OrderChanged) Visit(v state.Visitor) {
 		v.String("because", &x.Because)
 		v.Time("until", &x.Until)
 		state.VisitStructs(v, "lines", &x.Lines)
-		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Author != "" || x.Reason != "" || x.Transfer != "") {
+		if v.Level() >= feature.Interventions && state.VisitsRare(v, x.Author != "" || x.Reason != "" || x.Transfer != "" || x.VerifiedAuthor != nil) {
 			v.String("author", &x.Author)
 			v.String("reason", &x.Reason)
 		}
-		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.Transfer != "") {
+		if v.Level() >= feature.ShipToStore && state.VisitsRare(v, x.Transfer != "" || x.VerifiedAuthor != nil) {
 			v.String("transfer", &x.Transfer)
+		}
+		if v.Level() >= feature.VerifiedAuthors && state.VisitsRare(v, x.VerifiedAuthor != nil) {
+			state.VisitOptional(v, "verified_author", &x.VerifiedAuthor)
 		}
 	}
 }
@@ -2991,14 +3017,26 @@ func (x *FulfilmentLine) Visit(v state.Visitor) {
 func (x *FulfilmentHold) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).String(x.Author).String(x.Reason).Int(int64(x.Since)))
+		if e.Level() >= feature.VerifiedAuthors && (x.VerifiedAuthor != nil) {
+			e.End(e.Fields(1).Optional(e, x.VerifiedAuthor != nil, x.VerifiedAuthor))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Author).String(&x.Reason).Int((*int64)(&x.Since))
+		if d.Level() >= feature.VerifiedAuthors && d.VisitsRare(false) {
+			state.VisitOptional(v, "verified_author", &x.VerifiedAuthor)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(19 + len(x.Author) + len(x.Reason))
+		if b.Level() >= feature.VerifiedAuthors && (x.VerifiedAuthor != nil) {
+			b.Add(5).AddStruct(x.VerifiedAuthor != nil, x.VerifiedAuthor)
+		}
 	} else {
 		v.String("author", &x.Author)
 		v.String("reason", &x.Reason)
 		v.Time("since", &x.Since)
+		if v.Level() >= feature.VerifiedAuthors && state.VisitsRare(v, x.VerifiedAuthor != nil) {
+			state.VisitOptional(v, "verified_author", &x.VerifiedAuthor)
+		}
 	}
 }
 
@@ -4377,12 +4415,21 @@ func (x *OrderIntervened) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).String(x.Order).String(x.Action).String(x.Author).String(x.Reason).String(x.To).String(x.From).
 			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+		if e.Level() >= feature.VerifiedAuthors && (x.VerifiedAuthor != nil) {
+			e.End(e.Fields(1).Optional(e, x.VerifiedAuthor != nil, x.VerifiedAuthor))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Order).String(&x.Action).String(&x.Author).String(&x.Reason).String(&x.To).String(&x.From)
 		state.VisitStructs(v, "lines", &x.Lines)
+		if d.Level() >= feature.VerifiedAuthors && d.VisitsRare(false) {
+			state.VisitOptional(v, "verified_author", &x.VerifiedAuthor)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(35+len(x.Order)+len(x.Action)+len(x.Author)+len(x.Reason)+len(x.To)+len(x.From)).
 			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+		if b.Level() >= feature.VerifiedAuthors && (x.VerifiedAuthor != nil) {
+			b.Add(5).AddStruct(x.VerifiedAuthor != nil, x.VerifiedAuthor)
+		}
 	} else {
 		v.String("order", &x.Order)
 		v.String("action", &x.Action)
@@ -4391,6 +4438,9 @@ func (x *OrderIntervened) Visit(v state.Visitor) {
 		v.String("to", &x.To)
 		v.String("from", &x.From)
 		state.VisitStructs(v, "lines", &x.Lines)
+		if v.Level() >= feature.VerifiedAuthors && state.VisitsRare(v, x.VerifiedAuthor != nil) {
+			state.VisitOptional(v, "verified_author", &x.VerifiedAuthor)
+		}
 	}
 }
 
@@ -5048,38 +5098,41 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockPolicy {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Credit != nil, x.Credit))
 		}
-		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Service != nil, x.Service))
 		}
-		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Coupons != nil, x.Coupons))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Scores != nil, x.Scores))
 		}
-		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Traits != nil, x.Traits))
 		}
-		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Segments != nil, x.Segments))
 		}
-		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Reports != nil, x.Reports))
 		}
-		if e.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if e.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Worklists != nil, x.Worklists))
 		}
-		if e.Level() >= feature.Deadlines && (x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if e.Level() >= feature.Deadlines && (x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Deadlines != nil, x.Deadlines))
 		}
-		if e.Level() >= feature.ExpectedVersions && (x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if e.Level() >= feature.ExpectedVersions && (x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Int(x.ExpectedVersion))
 		}
-		if e.Level() >= feature.StateTopics && (x.Outputs != nil) {
+		if e.Level() >= feature.StateTopics && (x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Outputs != nil, x.Outputs))
+		}
+		if e.Level() >= feature.VerifiedAuthors && (x.VerifiedAuthor != nil) {
+			e.End(e.Fields(1).Optional(e, x.VerifiedAuthor != nil, x.VerifiedAuthor))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Name).String(&x.Author).String(&x.Comment)
@@ -5124,44 +5177,50 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if d.Level() >= feature.StateTopics && d.VisitsRare(false) {
 			state.VisitOptional(v, "outputs", &x.Outputs)
 		}
+		if d.Level() >= feature.VerifiedAuthors && d.VisitsRare(false) {
+			state.VisitOptional(v, "verified_author", &x.VerifiedAuthor)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(36+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
 			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
 		if b.Level() >= feature.StockPolicy {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Credit != nil, x.Credit)
 		}
-		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Service != nil, x.Service)
 		}
-		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Coupons != nil, x.Coupons)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Scores != nil, x.Scores)
 		}
-		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Traits != nil, x.Traits)
 		}
-		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Segments != nil, x.Segments)
 		}
-		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Reports != nil, x.Reports)
 		}
-		if b.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if b.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Worklists != nil, x.Worklists)
 		}
-		if b.Level() >= feature.Deadlines && (x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if b.Level() >= feature.Deadlines && (x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Deadlines != nil, x.Deadlines)
 		}
-		if b.Level() >= feature.ExpectedVersions && (x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if b.Level() >= feature.ExpectedVersions && (x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.StateTopics && (x.Outputs != nil) {
+		if b.Level() >= feature.StateTopics && (x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Outputs != nil, x.Outputs)
+		}
+		if b.Level() >= feature.VerifiedAuthors && (x.VerifiedAuthor != nil) {
+			b.Add(5).AddStruct(x.VerifiedAuthor != nil, x.VerifiedAuthor)
 		}
 	} else {
 		v.String("name", &x.Name)
@@ -5175,38 +5234,41 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockPolicy {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "credit", &x.Credit)
 		}
-		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "service", &x.Service)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "coupons", &x.Coupons)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "scores", &x.Scores)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "reports", &x.Reports)
 		}
-		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil || x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "worklists", &x.Worklists)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Deadlines != nil || x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "deadlines", &x.Deadlines)
 		}
-		if v.Level() >= feature.ExpectedVersions && state.VisitsRare(v, x.ExpectedVersion != 0 || x.Outputs != nil) {
+		if v.Level() >= feature.ExpectedVersions && state.VisitsRare(v, x.ExpectedVersion != 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			v.Int("expected_version", &x.ExpectedVersion)
 		}
-		if v.Level() >= feature.StateTopics && state.VisitsRare(v, x.Outputs != nil) {
+		if v.Level() >= feature.StateTopics && state.VisitsRare(v, x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "outputs", &x.Outputs)
+		}
+		if v.Level() >= feature.VerifiedAuthors && state.VisitsRare(v, x.VerifiedAuthor != nil) {
+			state.VisitOptional(v, "verified_author", &x.VerifiedAuthor)
 		}
 	}
 }
@@ -5218,38 +5280,41 @@ func (x *Policy) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockPolicy {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Credit != nil, x.Credit))
 		}
-		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Service != nil, x.Service))
 		}
-		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Coupons != nil, x.Coupons))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Scores != nil, x.Scores))
 		}
-		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Traits != nil, x.Traits))
 		}
-		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Segments != nil, x.Segments))
 		}
-		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Reports != nil, x.Reports))
 		}
-		if e.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if e.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Worklists != nil, x.Worklists))
 		}
-		if e.Level() >= feature.Deadlines && (x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if e.Level() >= feature.Deadlines && (x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Deadlines != nil, x.Deadlines))
 		}
-		if e.Level() >= feature.HoldOuts && (len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if e.Level() >= feature.HoldOuts && (len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Structs(e, len(x.HoldOutPeriods), func(i int) state.Visitable { return &x.HoldOutPeriods[i] }))
 		}
-		if e.Level() >= feature.StateTopics && (x.Outputs != nil) {
+		if e.Level() >= feature.StateTopics && (x.Outputs != nil || x.VerifiedAuthor != nil) {
 			e.End(e.Fields(1).Optional(e, x.Outputs != nil, x.Outputs))
+		}
+		if e.Level() >= feature.VerifiedAuthors && (x.VerifiedAuthor != nil) {
+			e.End(e.Fields(1).Optional(e, x.VerifiedAuthor != nil, x.VerifiedAuthor))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Name).Int(&x.Version).Int((*int64)(&x.Published)).String(&x.Author).String(&x.Comment)
@@ -5294,44 +5359,50 @@ func (x *Policy) Visit(v state.Visitor) {
 		if d.Level() >= feature.StateTopics && d.VisitsRare(false) {
 			state.VisitOptional(v, "outputs", &x.Outputs)
 		}
+		if d.Level() >= feature.VerifiedAuthors && d.VisitsRare(false) {
+			state.VisitOptional(v, "verified_author", &x.VerifiedAuthor)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(54+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
 			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
 		if b.Level() >= feature.StockPolicy {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Credit != nil, x.Credit)
 		}
-		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Service != nil, x.Service)
 		}
-		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Coupons != nil, x.Coupons)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Scores != nil, x.Scores)
 		}
-		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Traits != nil, x.Traits)
 		}
-		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Segments != nil, x.Segments)
 		}
-		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Reports != nil, x.Reports)
 		}
-		if b.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if b.Level() >= feature.Worklists && (x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Worklists != nil, x.Worklists)
 		}
-		if b.Level() >= feature.Deadlines && (x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if b.Level() >= feature.Deadlines && (x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Deadlines != nil, x.Deadlines)
 		}
-		if b.Level() >= feature.HoldOuts && (len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if b.Level() >= feature.HoldOuts && (len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStructs(len(x.HoldOutPeriods), func(i int) state.Visitable { return &x.HoldOutPeriods[i] })
 		}
-		if b.Level() >= feature.StateTopics && (x.Outputs != nil) {
+		if b.Level() >= feature.StateTopics && (x.Outputs != nil || x.VerifiedAuthor != nil) {
 			b.Add(5).AddStruct(x.Outputs != nil, x.Outputs)
+		}
+		if b.Level() >= feature.VerifiedAuthors && (x.VerifiedAuthor != nil) {
+			b.Add(5).AddStruct(x.VerifiedAuthor != nil, x.VerifiedAuthor)
 		}
 	} else {
 		v.String("name", &x.Name)
@@ -5347,38 +5418,41 @@ func (x *Policy) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockPolicy {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "credit", &x.Credit)
 		}
-		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "service", &x.Service)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "coupons", &x.Coupons)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "scores", &x.Scores)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "reports", &x.Reports)
 		}
-		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil || x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "worklists", &x.Worklists)
 		}
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, x.Deadlines != nil || len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "deadlines", &x.Deadlines)
 		}
-		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, len(x.HoldOutPeriods) > 0 || x.Outputs != nil) {
+		if v.Level() >= feature.HoldOuts && state.VisitsRare(v, len(x.HoldOutPeriods) > 0 || x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitStructs(v, "hold_out_periods", &x.HoldOutPeriods)
 		}
-		if v.Level() >= feature.StateTopics && state.VisitsRare(v, x.Outputs != nil) {
+		if v.Level() >= feature.StateTopics && state.VisitsRare(v, x.Outputs != nil || x.VerifiedAuthor != nil) {
 			state.VisitOptional(v, "outputs", &x.Outputs)
+		}
+		if v.Level() >= feature.VerifiedAuthors && state.VisitsRare(v, x.VerifiedAuthor != nil) {
+			state.VisitOptional(v, "verified_author", &x.VerifiedAuthor)
 		}
 	}
 }
@@ -6884,11 +6958,14 @@ func (x *Location) Visit(v state.Visitor) {
 		if e.Level() >= feature.EPCIS {
 			e.End(e.Fields(2).String(x.GLN).Structs(e, len(x.Sublocations), func(i int) state.Visitable { return &x.Sublocations[i] }))
 		}
-		if e.Level() >= feature.DeliveryServices && (len(x.Closed) > 0 || x.Currency != "" || len(x.Groups) > 0) {
+		if e.Level() >= feature.DeliveryServices && (len(x.Closed) > 0 || x.Currency != "" || len(x.Groups) > 0 || x.Name != "") {
 			e.End(e.Fields(2).Strings(e, x.Closed).String(x.Currency))
 		}
-		if e.Level() >= feature.LocationGroups && (len(x.Groups) > 0) {
+		if e.Level() >= feature.LocationGroups && (len(x.Groups) > 0 || x.Name != "") {
 			e.End(e.Fields(1).Strings(e, x.Groups))
+		}
+		if e.Level() >= feature.DisplayNames && (x.Name != "") {
+			e.End(e.Fields(1).String(x.Name))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(17).String(&x.Location).String(&x.Owner).String(&x.Kind).String(&x.Format).String(&x.Channel).Int((*int64)(&x.Lat)).Int((*int64)(&x.Lon)).
@@ -6907,17 +6984,23 @@ func (x *Location) Visit(v state.Visitor) {
 		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
 			state.VisitStrings(v, "groups", &x.Groups)
 		}
+		if d.Level() >= feature.DisplayNames && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Name)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(111 + len(x.Location) + len(x.Owner) + len(x.Kind) + len(x.Format) + len(x.Channel) + len(x.Region) + len(x.City) + len(x.Timezone) + len(x.Opens) + len(x.Closes)).
 			AddStrings(x.Pools)
 		if b.Level() >= feature.EPCIS {
 			b.Add(10+len(x.GLN)).AddStructs(len(x.Sublocations), func(i int) state.Visitable { return &x.Sublocations[i] })
 		}
-		if b.Level() >= feature.DeliveryServices && (len(x.Closed) > 0 || x.Currency != "" || len(x.Groups) > 0) {
+		if b.Level() >= feature.DeliveryServices && (len(x.Closed) > 0 || x.Currency != "" || len(x.Groups) > 0 || x.Name != "") {
 			b.Add(10 + len(x.Currency)).AddStrings(x.Closed)
 		}
-		if b.Level() >= feature.LocationGroups && (len(x.Groups) > 0) {
+		if b.Level() >= feature.LocationGroups && (len(x.Groups) > 0 || x.Name != "") {
 			b.Add(5).AddStrings(x.Groups)
+		}
+		if b.Level() >= feature.DisplayNames && (x.Name != "") {
+			b.Add(5 + len(x.Name))
 		}
 	} else {
 		v.String("location", &x.Location)
@@ -6943,12 +7026,15 @@ func (x *Location) Visit(v state.Visitor) {
 			v.String("gln", &x.GLN)
 			state.VisitStructs(v, "sublocations", &x.Sublocations)
 		}
-		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, len(x.Closed) > 0 || x.Currency != "" || len(x.Groups) > 0) {
+		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, len(x.Closed) > 0 || x.Currency != "" || len(x.Groups) > 0 || x.Name != "") {
 			state.VisitStrings(v, "closed", &x.Closed)
 			v.String("currency", &x.Currency)
 		}
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, len(x.Groups) > 0) {
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, len(x.Groups) > 0 || x.Name != "") {
 			state.VisitStrings(v, "groups", &x.Groups)
+		}
+		if v.Level() >= feature.DisplayNames && state.VisitsRare(v, x.Name != "") {
+			v.String("name", &x.Name)
 		}
 	}
 }
@@ -7120,8 +7206,11 @@ func (x *Staff) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Staff).String(x.Role).String(x.Manager).String(x.Location).Structs(e, len(x.Own), func(i int) state.Visitable { return &x.Own[i] }).
 			Bool(x.Deleted))
-		if e.Level() >= feature.Credits && (x.Department != "") {
+		if e.Level() >= feature.Credits && (x.Department != "" || x.Name != "") {
 			e.End(e.Fields(1).String(x.Department))
+		}
+		if e.Level() >= feature.DisplayNames && (x.Name != "") {
+			e.End(e.Fields(1).String(x.Name))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Staff).String(&x.Role).String(&x.Manager).String(&x.Location)
@@ -7130,10 +7219,16 @@ func (x *Staff) Visit(v state.Visitor) {
 		if d.Level() >= feature.Credits && d.VisitsRare(false) {
 			d.Fields(1).String(&x.Department)
 		}
+		if d.Level() >= feature.DisplayNames && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Name)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(26+len(x.Staff)+len(x.Role)+len(x.Manager)+len(x.Location)).AddStructs(len(x.Own), func(i int) state.Visitable { return &x.Own[i] })
-		if b.Level() >= feature.Credits && (x.Department != "") {
+		if b.Level() >= feature.Credits && (x.Department != "" || x.Name != "") {
 			b.Add(5 + len(x.Department))
+		}
+		if b.Level() >= feature.DisplayNames && (x.Name != "") {
+			b.Add(5 + len(x.Name))
 		}
 	} else {
 		v.String("staff", &x.Staff)
@@ -7142,8 +7237,11 @@ func (x *Staff) Visit(v state.Visitor) {
 		v.String("location", &x.Location)
 		state.VisitStructs(v, "own", &x.Own)
 		v.Bool("deleted", &x.Deleted)
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Department != "") {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Department != "" || x.Name != "") {
 			v.String("department", &x.Department)
+		}
+		if v.Level() >= feature.DisplayNames && state.VisitsRare(v, x.Name != "") {
+			v.String("name", &x.Name)
 		}
 	}
 }
@@ -7261,8 +7359,11 @@ func (x *Campaign) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).String(x.Campaign).String(x.Name).Strings(e, x.Brands).Strings(e, x.Locations).Strings(e, x.Districts).Int(int64(x.From)).
 			Int(int64(x.Until)).Int(x.Budget).Int(x.PerPerson).Bool(x.Deleted))
-		if e.Level() >= feature.Coupons && (x.Coupons) {
+		if e.Level() >= feature.Coupons && (x.Coupons || x.DiscountPercent != 0 || x.DiscountAmount != 0 || x.Currency != "") {
 			e.End(e.Fields(1).Bool(x.Coupons))
+		}
+		if e.Level() >= feature.CouponValues && (x.DiscountPercent != 0 || x.DiscountAmount != 0 || x.Currency != "") {
+			e.End(e.Fields(3).Int(int64(x.DiscountPercent)).Int(int64(x.DiscountAmount)).String(x.Currency))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Campaign).String(&x.Name)
@@ -7273,10 +7374,16 @@ func (x *Campaign) Visit(v state.Visitor) {
 		if d.Level() >= feature.Coupons && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.Coupons)
 		}
+		if d.Level() >= feature.CouponValues && d.VisitsRare(false) {
+			d.Fields(3).Int((*int64)(&x.DiscountPercent)).Int((*int64)(&x.DiscountAmount)).String(&x.Currency)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(62 + len(x.Campaign) + len(x.Name)).AddStrings(x.Brands).AddStrings(x.Locations).AddStrings(x.Districts)
-		if b.Level() >= feature.Coupons && (x.Coupons) {
+		if b.Level() >= feature.Coupons && (x.Coupons || x.DiscountPercent != 0 || x.DiscountAmount != 0 || x.Currency != "") {
 			b.Add(1)
+		}
+		if b.Level() >= feature.CouponValues && (x.DiscountPercent != 0 || x.DiscountAmount != 0 || x.Currency != "") {
+			b.Add(23 + len(x.Currency))
 		}
 	} else {
 		v.String("campaign", &x.Campaign)
@@ -7289,8 +7396,13 @@ func (x *Campaign) Visit(v state.Visitor) {
 		v.Int("budget", &x.Budget)
 		v.Int("per_person", &x.PerPerson)
 		v.Bool("deleted", &x.Deleted)
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons || x.DiscountPercent != 0 || x.DiscountAmount != 0 || x.Currency != "") {
 			v.Bool("coupons", &x.Coupons)
+		}
+		if v.Level() >= feature.CouponValues && state.VisitsRare(v, x.DiscountPercent != 0 || x.DiscountAmount != 0 || x.Currency != "") {
+			v.Decimal("discount_percent", &x.DiscountPercent)
+			v.Decimal("discount_amount", &x.DiscountAmount)
+			v.String("currency", &x.Currency)
 		}
 	}
 }

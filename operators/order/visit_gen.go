@@ -403,8 +403,11 @@ func (x *OrderItem) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).String(x.Order).Int(int64(x.Placed)).Strings(e, x.States).String(x.Channel).String(x.Location).Strings(e, x.ServedBy).Int(x.Lines).
 			Int(int64(x.Amount)).String(x.Currency))
-		if e.Level() >= feature.Deadlines && (len(x.Risks) > 0) {
+		if e.Level() >= feature.Deadlines && (len(x.Risks) > 0 || x.Deadline != nil || len(x.Goods) > 0) {
 			e.End(e.Fields(1).Strings(e, x.Risks))
+		}
+		if e.Level() >= feature.OrderDesk && (x.Deadline != nil || len(x.Goods) > 0) {
+			e.End(e.Fields(2).Optional(e, x.Deadline != nil, x.Deadline).Structs(e, len(x.Goods), func(i int) state.Visitable { return &x.Goods[i] }))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Order).Int((*int64)(&x.Placed))
@@ -415,10 +418,17 @@ func (x *OrderItem) Visit(v state.Visitor) {
 		if d.Level() >= feature.Deadlines && d.VisitsRare(false) {
 			state.VisitStrings(v, "risks", &x.Risks)
 		}
+		if d.Level() >= feature.OrderDesk && d.VisitsRare(false) {
+			state.VisitOptional(v, "deadline", &x.Deadline)
+			state.VisitStructs(v, "goods", &x.Goods)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(57 + len(x.Order) + len(x.Channel) + len(x.Location) + len(x.Currency)).AddStrings(x.States).AddStrings(x.ServedBy)
-		if b.Level() >= feature.Deadlines && (len(x.Risks) > 0) {
+		if b.Level() >= feature.Deadlines && (len(x.Risks) > 0 || x.Deadline != nil || len(x.Goods) > 0) {
 			b.Add(5).AddStrings(x.Risks)
+		}
+		if b.Level() >= feature.OrderDesk && (x.Deadline != nil || len(x.Goods) > 0) {
+			b.Add(10).AddStruct(x.Deadline != nil, x.Deadline).AddStructs(len(x.Goods), func(i int) state.Visitable { return &x.Goods[i] })
 		}
 	} else {
 		v.String("order", &x.Order)
@@ -430,9 +440,27 @@ func (x *OrderItem) Visit(v state.Visitor) {
 		v.Int("lines", &x.Lines)
 		v.Decimal("amount", &x.Amount)
 		v.String("currency", &x.Currency)
-		if v.Level() >= feature.Deadlines && state.VisitsRare(v, len(x.Risks) > 0) {
+		if v.Level() >= feature.Deadlines && state.VisitsRare(v, len(x.Risks) > 0 || x.Deadline != nil || len(x.Goods) > 0) {
 			state.VisitStrings(v, "risks", &x.Risks)
 		}
+		if v.Level() >= feature.OrderDesk && state.VisitsRare(v, x.Deadline != nil || len(x.Goods) > 0) {
+			state.VisitOptional(v, "deadline", &x.Deadline)
+			state.VisitStructs(v, "goods", &x.Goods)
+		}
+	}
+}
+
+func (x *ListedLine) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.SKU).Int(x.Quantity).Int(x.Decimals))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.SKU).Int(&x.Quantity).Int(&x.Decimals)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.SKU))
+	} else {
+		v.String("sku", &x.SKU)
+		v.Int("quantity", &x.Quantity)
+		v.Int("decimals", &x.Decimals)
 	}
 }
 
@@ -728,24 +756,48 @@ func (x *Quote) Visit(v state.Visitor) {
 func (x *BuyerQuestion) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).String(x.Key))
+		if e.Level() >= feature.OrderDesk && (len(x.AnyOf) > 0) {
+			e.End(e.Fields(1).Strings(e, x.AnyOf))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Key)
+		if d.Level() >= feature.OrderDesk && d.VisitsRare(false) {
+			state.VisitStrings(v, "any_of", &x.AnyOf)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5 + len(x.Key))
+		if b.Level() >= feature.OrderDesk && (len(x.AnyOf) > 0) {
+			b.Add(5).AddStrings(x.AnyOf)
+		}
 	} else {
 		v.String("key", &x.Key)
+		if v.Level() >= feature.OrderDesk && state.VisitsRare(v, len(x.AnyOf) > 0) {
+			state.VisitStrings(v, "any_of", &x.AnyOf)
+		}
 	}
 }
 
 func (x *BuyerAnswer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Bool(x.Differs))
+		if e.Level() >= feature.OrderDesk && (x.Matches) {
+			e.End(e.Fields(1).Bool(x.Matches))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Bool(&x.Differs)
+		if d.Level() >= feature.OrderDesk && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Matches)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(1)
+		if b.Level() >= feature.OrderDesk && (x.Matches) {
+			b.Add(1)
+		}
 	} else {
 		v.Bool("differs", &x.Differs)
+		if v.Level() >= feature.OrderDesk && state.VisitsRare(v, x.Matches) {
+			v.Bool("matches", &x.Matches)
+		}
 	}
 }
 

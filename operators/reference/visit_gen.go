@@ -110,6 +110,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.currencyCheck = operators.OnTimer(d, "currency_check", operators.LogClock, o.checkCurrencies)
 	o.surveyCheck = operators.OnTimer(d, "survey_check", operators.LogClock, o.checkSurvey)
 	o.productQuery = operators.Answers(d, "product", o.answerProduct)
+	o.pricesQuery = operators.Answers(d, "prices", o.answerPrices)
 	o.rehearsalQuery = operators.Answers(d, "rehearsal", o.rehearseImport)
 	o.weighedQuery = operators.Answers(d, "weighed", o.answerWeighed)
 	o.namesQuery = operators.Answers(d, "names", o.answerNames)
@@ -319,20 +320,69 @@ func (x *Gate) Visit(v state.Visitor) {
 func (x *NamesQuestion) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Strings(e, x.SKUs))
+		if e.Level() >= feature.DisplayNames && (len(x.Locations) > 0 || len(x.Staff) > 0) {
+			e.End(e.Fields(2).Strings(e, x.Locations).Strings(e, x.Staff))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5).AddStrings(x.SKUs)
+		if b.Level() >= feature.DisplayNames && (len(x.Locations) > 0 || len(x.Staff) > 0) {
+			b.Add(10).AddStrings(x.Locations).AddStrings(x.Staff)
+		}
 	} else {
 		state.VisitStrings(v, "skus", &x.SKUs)
+		if v.Level() >= feature.DisplayNames && state.VisitsRare(v, len(x.Locations) > 0 || len(x.Staff) > 0) {
+			state.VisitStrings(v, "locations", &x.Locations)
+			state.VisitStrings(v, "staff", &x.Staff)
+		}
 	}
 }
 
 func (x *NamesAnswer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Structs(e, len(x.Products), func(i int) state.Visitable { return &x.Products[i] }))
+		if e.Level() >= feature.DisplayNames && (len(x.Locations) > 0 || len(x.Staff) > 0) {
+			e.End(e.Fields(2).Structs(e, len(x.Locations), func(i int) state.Visitable { return &x.Locations[i] }).
+				Structs(e, len(x.Staff), func(i int) state.Visitable { return &x.Staff[i] }))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5).AddStructs(len(x.Products), func(i int) state.Visitable { return &x.Products[i] })
+		if b.Level() >= feature.DisplayNames && (len(x.Locations) > 0 || len(x.Staff) > 0) {
+			b.Add(10).AddStructs(len(x.Locations), func(i int) state.Visitable { return &x.Locations[i] }).
+				AddStructs(len(x.Staff), func(i int) state.Visitable { return &x.Staff[i] })
+		}
 	} else {
 		state.VisitStructs(v, "products", &x.Products)
+		if v.Level() >= feature.DisplayNames && state.VisitsRare(v, len(x.Locations) > 0 || len(x.Staff) > 0) {
+			state.VisitStructs(v, "locations", &x.Locations)
+			state.VisitStructs(v, "staff", &x.Staff)
+		}
+	}
+}
+
+func (x *NamedLocation) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Location).String(x.Name))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Location).String(&x.Name)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Location) + len(x.Name))
+	} else {
+		v.String("location", &x.Location)
+		v.String("name", &x.Name)
+	}
+}
+
+func (x *NamedEmployee) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Staff).String(x.Location).String(x.Name))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Staff).String(&x.Location).String(&x.Name)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15 + len(x.Staff) + len(x.Location) + len(x.Name))
+	} else {
+		v.String("staff", &x.Staff)
+		v.String("location", &x.Location)
+		v.String("name", &x.Name)
 	}
 }
 
@@ -412,6 +462,45 @@ func (x *Indexed) Visit(v state.Visitor) {
 		b.Add(9)
 	} else {
 		v.Time("since", &x.Since)
+	}
+}
+
+func (x *PricesQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Strings(e, x.SKUs).String(x.Location).Int(int64(x.Now)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "skus", &x.SKUs)
+		d.Fields(2).String(&x.Location).Int((*int64)(&x.Now))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Location)).AddStrings(x.SKUs)
+	} else {
+		state.VisitStrings(v, "skus", &x.SKUs)
+		v.String("location", &x.Location)
+		v.Time("now", &x.Now)
+	}
+}
+
+func (x *PricesAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Prices), func(i int) state.Visitable { return &x.Prices[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Prices), func(i int) state.Visitable { return &x.Prices[i] })
+	} else {
+		state.VisitStructs(v, "prices", &x.Prices)
+	}
+}
+
+func (x *StorePrice) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.SKU).Int(int64(x.Price)).String(x.Currency))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.SKU).Int((*int64)(&x.Price)).String(&x.Currency)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.SKU) + len(x.Currency))
+	} else {
+		v.String("sku", &x.SKU)
+		v.Decimal("price", &x.Price)
+		v.String("currency", &x.Currency)
 	}
 }
 

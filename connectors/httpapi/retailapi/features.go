@@ -20,7 +20,7 @@ func FeaturesWith(backtests Backtester) []httpapi.Feature {
 	return []httpapi.Feature{
 		{Domain: newDomain()},
 		{AddRoutes: addSwitches},
-		{AddRoutes: addProductNames},
+		{AddRoutes: addNames},
 		{AddRoutes: addStockRoutes},
 		{AddRoutes: addStockHistoryRoutes},
 		{AddRoutes: addAvailabilityRoutes},

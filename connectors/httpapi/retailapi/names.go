@@ -22,8 +22,8 @@ const (
 	namesPerQuestion = 250
 )
 
-// addProductNames lets answers say what their products, locations and employees are called.
-func addProductNames(r *route.Router, parts backend.Parts) {
+// addNames lets answers say what their products, locations and employees are called.
+func addNames(r *route.Router, parts backend.Parts) {
 	if findShipped(parts.Plan, referenceStage, "names") == nil {
 		return
 	}

@@ -287,9 +287,11 @@ const (
 	BrokenPromises   = 8 // reports count every broken promise, and only against the location that broke it
 	CartLines        = 8 // a cart removal without a quantity removes the whole line
 	CountEvidence    = 8 // a tag that an RFID count misses is judged by the read rate and by earlier counts
+	CouponValues     = 8 // a campaign can state the value of its coupons
 	CustomerZones    = 8 // a time zone in a customer's events decides their quiet hours
 	DeferredOffers   = 8 // quiet hours postpone an offer that is still valid afterwards
 	DismissedLetters = 8 // a dead letter can be dismissed
+	DisplayNames     = 8 // locations and staff can have a display name
 	EarnedValue      = 8 // engagement alone earns no top tier, and crawlers and refunded purchases add no value
 	ExitEvidence     = 8 // an exit read is judged by its signal, the tag's history and the location's POS delay
 	KafkaFailover    = 8 // the cluster can resume on a mirror of its Kafka topics, and a gap can be accepted once
@@ -298,11 +300,13 @@ const (
 	LinkReports      = 8 // nodes report which peers and Kafka brokers they reach, and leadership moves accordingly
 	MinorUnits       = 8 // discounts are prorated in whole minor units of the currency, and voids and credit notes lower sales
 	OptimalSplits    = 8 // the split of an order is found by a bounded search among all locations
+	OrderDesk        = 8 // order lists show lines and deadlines, agents open a contact's order, and an ended order is not on hold
 	PackedLanes      = 8 // the counters of the lanes between shards share rows, which makes messages between groups cheaper
 	Parcels          = 8 // an order lists its shipments and returns
 	ParkedReminders  = 8 // all replicas store the same row for a timer that comes due while its shard is moving
 	PlainTexts       = 8 // some stored texts, such as the details of dead letters, have clearer wording
 	PurchaseSteps    = 8 // customers with many recent purchases are merged, split and erased in short steps
+	RankedLists      = 8 // a list can be sorted by rank, such as orders by urgency
 	Recipients       = 8 // chosen identifiers are stored encrypted, and appear on the records about their customer
 	ResponseModels   = 8 // each action rule learns who responds, and offers explore with a recorded probability
 	Retention        = 8 // inactive customers expire after the retention periods of the identity policy
@@ -315,10 +319,12 @@ const (
 	ShortfallRanks   = 8 // a shortfall takes units from the reservations that lose least
 	SmallestHost     = 8 // a login's new identifiers join the one with the smallest key at once, which saves messages
 	StateTopics      = 8 // fulfilment orders and customers have compacted topics, and such topics are republished
+	StoreQueries     = 8 // returns can be checked before they are sent, and customer cards show prices and recipients
 	StyleInterest    = 8 // interest in a style counts for the style's variants
 	Subjects         = 8 // activity, consent, traits and erasure apply only to the person whom an event is about
 	TraceStates      = 8 // the trace context of an event includes its `tracestate`
 	UnpausedWalks    = 8 // background scans of customers, products and counted items do not pause during a replay or backlog
+	VerifiedAuthors  = 8 // policies and manual interventions record the identity that the API authenticated
 	WholeOrders      = 8 // a later sourcing attempt considers the parcels that the order already has
 	ZoneRules        = 8 // local times follow release 2026c of the IANA time zones, which changes Vancouver, Edmonton, Morocco and Moldova
 )

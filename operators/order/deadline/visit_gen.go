@@ -20,3 +20,17 @@ func (x *Miss) Visit(v state.Visitor) {
 		v.Time("sought", &x.Sought)
 	}
 }
+
+func (x *Next) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Step).Int(int64(x.Due)).String(x.Location))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Step).Int((*int64)(&x.Due)).String(&x.Location)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Step) + len(x.Location))
+	} else {
+		v.String("step", &x.Step)
+		v.Time("due", &x.Due)
+		v.String("location", &x.Location)
+	}
+}

@@ -515,12 +515,21 @@ func (x *Move) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.To).Strings(e, x.From).Int(x.FirstAttempt).Bool(x.TakesUnreserved).Bool(x.ChangesStore).String(x.Author).String(x.Reason).
 			String(x.Document))
+		if e.Level() >= feature.VerifiedAuthors && (x.VerifiedAuthor != nil) {
+			e.End(e.Fields(1).Optional(e, x.VerifiedAuthor != nil, x.VerifiedAuthor))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.To)
 		state.VisitStrings(v, "from", &x.From)
 		d.Fields(6).Int(&x.FirstAttempt).Bool(&x.TakesUnreserved).Bool(&x.ChangesStore).String(&x.Author).String(&x.Reason).String(&x.Document)
+		if d.Level() >= feature.VerifiedAuthors && d.VisitsRare(false) {
+			state.VisitOptional(v, "verified_author", &x.VerifiedAuthor)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(36 + len(x.To) + len(x.Author) + len(x.Reason) + len(x.Document)).AddStrings(x.From)
+		if b.Level() >= feature.VerifiedAuthors && (x.VerifiedAuthor != nil) {
+			b.Add(5).AddStruct(x.VerifiedAuthor != nil, x.VerifiedAuthor)
+		}
 	} else {
 		v.String("to", &x.To)
 		state.VisitStrings(v, "from", &x.From)
@@ -530,21 +539,36 @@ func (x *Move) Visit(v state.Visitor) {
 		v.String("author", &x.Author)
 		v.String("reason", &x.Reason)
 		v.String("document", &x.Document)
+		if v.Level() >= feature.VerifiedAuthors && state.VisitsRare(v, x.VerifiedAuthor != nil) {
+			state.VisitOptional(v, "verified_author", &x.VerifiedAuthor)
+		}
 	}
 }
 
 func (x *Hold) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Author).String(x.Reason).Int(int64(x.Since)).Int(int64(x.Until)))
+		if e.Level() >= feature.VerifiedAuthors && (x.VerifiedAuthor != nil) {
+			e.End(e.Fields(1).Optional(e, x.VerifiedAuthor != nil, x.VerifiedAuthor))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Author).String(&x.Reason).Int((*int64)(&x.Since)).Int((*int64)(&x.Until))
+		if d.Level() >= feature.VerifiedAuthors && d.VisitsRare(false) {
+			state.VisitOptional(v, "verified_author", &x.VerifiedAuthor)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(28 + len(x.Author) + len(x.Reason))
+		if b.Level() >= feature.VerifiedAuthors && (x.VerifiedAuthor != nil) {
+			b.Add(5).AddStruct(x.VerifiedAuthor != nil, x.VerifiedAuthor)
+		}
 	} else {
 		v.String("author", &x.Author)
 		v.String("reason", &x.Reason)
 		v.Time("since", &x.Since)
 		v.Time("until", &x.Until)
+		if v.Level() >= feature.VerifiedAuthors && state.VisitsRare(v, x.VerifiedAuthor != nil) {
+			state.VisitOptional(v, "verified_author", &x.VerifiedAuthor)
+		}
 	}
 }
 

@@ -48,3 +48,28 @@ func (x *Answer) Visit(v state.Visitor) {
 		state.VisitStructs(v, "capacities", &x.Capacities)
 	}
 }
+
+func (x *ReturnQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Return).Int(int64(x.Now)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "return", &x.Return)
+		d.Fields(1).Int((*int64)(&x.Now))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStruct(true, &x.Return)
+	} else {
+		state.VisitStruct(v, "return", &x.Return)
+		v.Time("now", &x.Now)
+	}
+}
+
+func (x *ReturnAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Verdict).Optional(e, x.Claim != nil, x.Claim))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStruct(true, &x.Verdict).AddStruct(x.Claim != nil, x.Claim)
+	} else {
+		state.VisitStruct(v, "verdict", &x.Verdict)
+		state.VisitOptional(v, "claim", &x.Claim)
+	}
+}

@@ -49,6 +49,7 @@ func (o *Sales) Declare(d *operators.Declaration) {
 	o.Marks.Declare(d)
 	o.rehearsalQuery = operators.Answers(d, "rehearsal", o.rehearseImport)
 	o.soldQuery = operators.Answers(d, "sold", o.answerSold)
+	o.returnQuery = operators.Answers(d, "return", o.answerReturn)
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.receipts = operators.Keeps[Receipt](d, "receipts", operators.Main(), operators.Lifetime(ReceiptLifetime))
@@ -279,6 +280,33 @@ func (x *ReturnMatched) Visit(v state.Visitor) {
 		if v.Level() >= feature.MinorUnits && state.VisitsRare(v, x.Channel != "") {
 			v.String("channel", &x.Channel)
 		}
+	}
+}
+
+func (x *ReturnQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Claim).Int(int64(x.Now)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "claim", &x.Claim)
+		d.Fields(1).Int((*int64)(&x.Now))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStruct(true, &x.Claim)
+	} else {
+		state.VisitStruct(v, "claim", &x.Claim)
+		v.Time("now", &x.Now)
+	}
+}
+
+func (x *ReturnVerdict) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Code).String(x.Detail))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Code).String(&x.Detail)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Code) + len(x.Detail))
+	} else {
+		v.String("code", &x.Code)
+		v.String("detail", &x.Detail)
 	}
 }
 

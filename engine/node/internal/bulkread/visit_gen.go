@@ -3,6 +3,7 @@
 package bulkread
 
 import (
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
@@ -66,14 +67,23 @@ func (x *pageRequest) Visit(v state.Visitor) {
 		e.End(e.Fields(9).Structs(e, len(x.Groups), func(i int) state.Visitable { return &x.Groups[i] }).String(x.List).
 			Structs(e, len(x.Filters), func(i int) state.Visitable { return &x.Filters[i] }).String(x.Prefix).Int(int64(x.From)).Int(int64(x.Until)).String(x.After).
 			Int(x.Limit).String(x.Consistency))
+		if e.Level() >= feature.RankedLists && (x.ByRank) {
+			e.End(e.Fields(1).Bool(x.ByRank))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "groups", &x.Groups)
 		d.Fields(1).String(&x.List)
 		state.VisitStructs(v, "filters", &x.Filters)
 		d.Fields(6).String(&x.Prefix).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).String(&x.After).Int(&x.Limit).String(&x.Consistency)
+		if d.Level() >= feature.RankedLists && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.ByRank)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(57+len(x.List)+len(x.Prefix)+len(x.After)+len(x.Consistency)).AddStructs(len(x.Groups), func(i int) state.Visitable { return &x.Groups[i] }).
 			AddStructs(len(x.Filters), func(i int) state.Visitable { return &x.Filters[i] })
+		if b.Level() >= feature.RankedLists && (x.ByRank) {
+			b.Add(1)
+		}
 	} else {
 		state.VisitStructs(v, "groups", &x.Groups)
 		v.String("list", &x.List)
@@ -84,6 +94,9 @@ func (x *pageRequest) Visit(v state.Visitor) {
 		v.String("after", &x.After)
 		v.Int("limit", &x.Limit)
 		v.String("consistency", &x.Consistency)
+		if v.Level() >= feature.RankedLists && state.VisitsRare(v, x.ByRank) {
+			v.Bool("by_rank", &x.ByRank)
+		}
 	}
 }
 

@@ -1,6 +1,6 @@
 import { findThrottledRenewal, renewIfDue } from "./account";
 import type { components, paths } from "./openapi";
-import { noteProducts } from "./products";
+import { noteNames } from "./names";
 import { ApiError, askNode, hasStatus } from "./request";
 
 export { ApiError };
@@ -56,7 +56,7 @@ export async function sendRequest(address: string, init: RequestInit = {}): Prom
 
 async function readAnswer(response: Response) {
   const answer = await response.json();
-  noteProducts(answer?.products);
+  noteNames(answer);
   return answer;
 }
 
