@@ -107,6 +107,7 @@ func TestPurchaseBesideARefundIsNoStoreCredit(t *testing.T) {
 		"till bag*-1@100 coat@100 fee@60":                  160,
 		"till bag*-1@100 voucher@40 voucher@40 voucher@40": 120,
 		"till bag*-1@100 coat@60 voucher@40":               60,
+		"till bag*-1@100 coat@90 fee@6":                    96,
 	} {
 		s := tellSteps(t, false, "buy bag@100; "+step)
 		s.wantSums(step, moneySums{"spent": spent * state.One, "returned": 100 * state.One})

@@ -85,9 +85,10 @@ func DropStoreCredit(
 		p := products.Get(c, l.SKU)
 		return l.Quantity > 0 && l.UnitPrice > 0 && mayBeVoucher(p) && (p != nil || namesNoGoods(l.SKU))
 	}
-	// Credit can pay only the part of the refund that buys nothing else. A small amount is more likely a fee.
+	// Credit can pay only the part of the refund that buys nothing else. A small amount is more likely a fee, unless
+	// it is exactly that part.
 	credit, bought := sumSold(e.Lines, isCredit)
-	if left := returned - bought; credit == 0 || credit > left || credit < left/2 {
+	if left := returned - bought; credit == 0 || credit > left || credit < min(left, returned/2) {
 		return e
 	}
 	read := *e
