@@ -180,3 +180,12 @@ type EarlierSalesDue struct {
 	Sales []EarlierSale `v:"sales"`
 	Brand string        `v:"brand"` // see [PathRequest]
 }
+
+// TrimToLevel lets campaigns be described during an upgrade, without the coupon value that earlier releases ignored.
+func (e *Campaign) TrimToLevel(level uint64) state.Visitable {
+	trimmed := *e
+	if level < feature.CouponValues {
+		trimmed.DiscountPercent, trimmed.DiscountAmount, trimmed.Currency = 0, 0, ""
+	}
+	return &trimmed
+}
