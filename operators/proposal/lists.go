@@ -31,19 +31,24 @@ type ProposalItem struct {
 
 	// The units to transfer, buy or clear; 0 for a price change. Unlike `quantity`, it excludes the stock that a store
 	// already has for `add` and `deepen`.
-	TaskQuantity int64  `v:"task_quantity"`
-	FromPool     string `v:"from_pool"` // for a transfer, the sending pool
+	TaskQuantity int64 `v:"task_quantity" since:"feature.ProposalFigures"`
+	// For a transfer, the sending pool.
+	FromPool string `v:"from_pool" since:"feature.ProposalFigures"`
 
-	Price     state.Decimal `v:"price"`     // for a price change, the current price in `currency`, or 0 if none is known
-	Suggested state.Decimal `v:"suggested"` // for a price change, the new price
-	Channels  []string      `v:"channels"`  // the channels that charge `price`; empty if `price` is not channel-specific
-	Campaign  string        `v:"campaign"`  // the campaign for which the price should change, if any
+	// For a price change, the current price in `currency`, or 0 if none is known.
+	Price state.Decimal `v:"price" since:"feature.ProposalFigures"`
+	// For a price change, the new price.
+	Suggested state.Decimal `v:"suggested" since:"feature.ProposalFigures"`
+	// The channels that charge `price`; empty if `price` is not channel-specific.
+	Channels []string `v:"channels" since:"feature.ProposalFigures"`
+	// The campaign for which the price should change, if any.
+	Campaign string `v:"campaign" since:"feature.ProposalFigures"`
 
 	// The stock of the proposal's pool. For `add` and `deepen` it covers the whole store, and for a price change all
 	// locations concerned. Null for a search term, or if the token lacks the location.
-	Stock *StockFigures `v:"stock"`
+	Stock *StockFigures `v:"stock" since:"feature.ProposalFigures"`
 	// For a transfer, the stock of the sending pool. Null if the token lacks that location.
-	FromStock *StockFigures `v:"from_stock"`
+	FromStock *StockFigures `v:"from_stock" since:"feature.ProposalFigures"`
 }
 
 func describeProposals(read func(operators.Reader, operators.Listing)) []operators.List {

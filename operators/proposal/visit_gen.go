@@ -284,22 +284,29 @@ func (x *StockFigures) Visit(v state.Visitor) {
 
 func (x *ProposalItem) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(22).String(x.SKU).String(x.Kind).String(x.Location).String(x.Pool).String(x.From).Int(x.Quantity).Int(x.Decimals).String(x.Query).
-			String(x.Because).String(x.Confidence).Int(int64(x.Stake)).String(x.Currency).String(x.State).Optional(e, x.Answer != nil, x.Answer).Int(x.TaskQuantity).
-			String(x.FromPool).Int(int64(x.Price)).Int(int64(x.Suggested)).Strings(e, x.Channels).String(x.Campaign).Optional(e, x.Stock != nil, x.Stock).
-			Optional(e, x.FromStock != nil, x.FromStock))
+		e.End(e.Fields(14).String(x.SKU).String(x.Kind).String(x.Location).String(x.Pool).String(x.From).Int(x.Quantity).Int(x.Decimals).String(x.Query).
+			String(x.Because).String(x.Confidence).Int(int64(x.Stake)).String(x.Currency).String(x.State).Optional(e, x.Answer != nil, x.Answer))
+		if e.Level() >= feature.ProposalFigures {
+			e.End(e.Fields(8).Int(x.TaskQuantity).String(x.FromPool).Int(int64(x.Price)).Int(int64(x.Suggested)).Strings(e, x.Channels).String(x.Campaign).
+				Optional(e, x.Stock != nil, x.Stock).Optional(e, x.FromStock != nil, x.FromStock))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(13).String(&x.SKU).String(&x.Kind).String(&x.Location).String(&x.Pool).String(&x.From).Int(&x.Quantity).Int(&x.Decimals).String(&x.Query).
 			String(&x.Because).String(&x.Confidence).Int((*int64)(&x.Stake)).String(&x.Currency).String(&x.State)
 		state.VisitOptional(v, "answer", &x.Answer)
-		d.Fields(4).Int(&x.TaskQuantity).String(&x.FromPool).Int((*int64)(&x.Price)).Int((*int64)(&x.Suggested))
-		state.VisitStrings(v, "channels", &x.Channels)
-		d.Fields(1).String(&x.Campaign)
-		state.VisitOptional(v, "stock", &x.Stock)
-		state.VisitOptional(v, "from_stock", &x.FromStock)
+		if d.Level() >= feature.ProposalFigures {
+			d.Fields(4).Int(&x.TaskQuantity).String(&x.FromPool).Int((*int64)(&x.Price)).Int((*int64)(&x.Suggested))
+			state.VisitStrings(v, "channels", &x.Channels)
+			d.Fields(1).String(&x.Campaign)
+			state.VisitOptional(v, "stock", &x.Stock)
+			state.VisitOptional(v, "from_stock", &x.FromStock)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(134+len(x.SKU)+len(x.Kind)+len(x.Location)+len(x.Pool)+len(x.From)+len(x.Query)+len(x.Because)+len(x.Confidence)+len(x.Currency)+len(x.State)+len(x.FromPool)+
-			len(x.Campaign)).AddStruct(x.Answer != nil, x.Answer).AddStrings(x.Channels).AddStruct(x.Stock != nil, x.Stock).AddStruct(x.FromStock != nil, x.FromStock)
+		b.Add(82+len(x.SKU)+len(x.Kind)+len(x.Location)+len(x.Pool)+len(x.From)+len(x.Query)+len(x.Because)+len(x.Confidence)+len(x.Currency)+len(x.State)).
+			AddStruct(x.Answer != nil, x.Answer)
+		if b.Level() >= feature.ProposalFigures {
+			b.Add(52+len(x.FromPool)+len(x.Campaign)).AddStrings(x.Channels).AddStruct(x.Stock != nil, x.Stock).AddStruct(x.FromStock != nil, x.FromStock)
+		}
 	} else {
 		v.String("sku", &x.SKU)
 		v.String("kind", &x.Kind)
@@ -315,14 +322,16 @@ func (x *ProposalItem) Visit(v state.Visitor) {
 		v.String("currency", &x.Currency)
 		v.String("state", &x.State)
 		state.VisitOptional(v, "answer", &x.Answer)
-		v.Int("task_quantity", &x.TaskQuantity)
-		v.String("from_pool", &x.FromPool)
-		v.Decimal("price", &x.Price)
-		v.Decimal("suggested", &x.Suggested)
-		state.VisitStrings(v, "channels", &x.Channels)
-		v.String("campaign", &x.Campaign)
-		state.VisitOptional(v, "stock", &x.Stock)
-		state.VisitOptional(v, "from_stock", &x.FromStock)
+		if v.Level() >= feature.ProposalFigures {
+			v.Int("task_quantity", &x.TaskQuantity)
+			v.String("from_pool", &x.FromPool)
+			v.Decimal("price", &x.Price)
+			v.Decimal("suggested", &x.Suggested)
+			state.VisitStrings(v, "channels", &x.Channels)
+			v.String("campaign", &x.Campaign)
+			state.VisitOptional(v, "stock", &x.Stock)
+			state.VisitOptional(v, "from_stock", &x.FromStock)
+		}
 	}
 }
 

@@ -305,6 +305,7 @@ const (
 	Parcels          = 8 // an order lists its shipments and returns
 	ParkedReminders  = 8 // all replicas store the same row for a timer that comes due while its shard is moving
 	PlainTexts       = 8 // some stored texts, such as the details of dead letters, have clearer wording
+	ProposalFigures  = 8 // listed proposals have their prices, stock and sales rate
 	PurchaseSteps    = 8 // customers with many recent purchases are merged, split and erased in short steps
 	RankedLists      = 8 // a list can be sorted by rank, such as orders by urgency
 	Recipients       = 8 // chosen identifiers are stored encrypted, and appear on the records about their customer
