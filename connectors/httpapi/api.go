@@ -152,7 +152,6 @@ func buildRouter(mux *http.ServeMux, callers access.Authenticator, cfg Config) (
 		OpenRecipient: cfg.OpenRecipient}
 
 	clusterapi.AddRoutes(r, cluster, cfg.Audit, cfg.Brokers)
-	addTokenRoute(r, cluster, cfg.Audit != nil)
 	addRightsRoute(r, cluster)
 	if callers.Provider != nil {
 		addSignInRoutes(r, callers.Provider)
@@ -169,6 +168,7 @@ func buildRouter(mux *http.ServeMux, callers access.Authenticator, cfg Config) (
 			f.AddRoutes(r, parts)
 		}
 	}
+	addTokenRoute(r, cluster, cfg.Audit != nil) // after the features, which provide the names of its locations
 	// Lists and lookups come last: they take their rules from the features, and must not collide with any other route.
 	listErr := (&listAPI{Parts: parts, policy: policy}).addRoutes(r, plan, domain)
 	lookupErr := (&lookupAPI{parts}).addRoutes(r, plan, domain)
