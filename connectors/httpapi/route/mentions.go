@@ -20,7 +20,7 @@ func (m *Mentions) AddAccount(account string) {
 }
 
 // displayNameSigns are the members by which a schema shows that its answers mention locations or employees.
-var displayNameSigns = []string{"location", "locations", "served_by", "chosen", "place", "staff", "agent", "account"}
+var displayNameSigns = []string{"location", "locations", "served_by", "chosen", "place", "to", "staff", "agent", "account"}
 
 // findMentions returns the ids of a compact JSON document, by the names of the members that hold them. It decodes only
 // their values, since an answer may have megabytes.
