@@ -1,4 +1,6 @@
 import { allowMissing, get, post } from "./api";
+import { nameLocation } from "./names";
+import { session } from "./session.svelte";
 import { t } from "./translate";
 
 /**
@@ -46,6 +48,45 @@ export function findEmployee(id: string) {
     (query) => get("/v1/staff", query),
     (employee) => employee.staff,
   );
+}
+
+/** The node refuses a search without a word, or with too many. */
+export const isSearchable = (text: string) => /[\p{L}\p{N}]/u.test(text) && text.length <= 100;
+
+/** Returns the ids that begin with a text, and then those whose names have its words. */
+async function searchIds(
+  text: string,
+  limit: number,
+  listIds: (query: { prefix?: string; words?: string[]; limit: number; consistency: "stale" }) => Promise<string[]>,
+): Promise<string[]> {
+  const found = await Promise.all([
+    listIds({ prefix: text, limit, consistency: "stale" }),
+    isSearchable(text) ? listIds({ words: [text], limit, consistency: "stale" }) : [],
+  ]);
+  return [...new Set(found.flat())];
+}
+
+export async function searchLocations(text: string, limit = 10): Promise<string[]> {
+  if (!session.allows("/v1/locations")) return [];
+  return searchIds(text, limit, async (query) => (await get("/v1/locations", query)).items.map((one) => one.location));
+}
+
+export async function searchStaff(text: string, limit = 10): Promise<string[]> {
+  if (!session.allows("/v1/staff")) return [];
+  return searchIds(text, limit, async (query) => (await get("/v1/staff", query)).items.map((one) => one.staff));
+}
+
+const askedLocations = new Set<string>();
+
+/** Fetches the names of locations that no answer has mentioned, such as those of the live feed. Each is asked once. */
+export function fetchLocationNames(ids: string[]) {
+  if (!session.allows("/v1/locations")) return;
+  for (const id of ids) {
+    if (nameLocation(id) !== id || askedLocations.has(id)) continue;
+    askedLocations.add(id);
+    // After a failure the id stands in for the name, until the location is shown again.
+    findPlace(id, "stale").catch(() => askedLocations.delete(id));
+  }
 }
 
 /** Asks by POST, which keeps the identifier out of addresses, and so out of the logs of proxies. */

@@ -2,6 +2,7 @@
   import LogOutIcon from "@lucide/svelte/icons/log-out";
   import SunMoonIcon from "@lucide/svelte/icons/sun-moon";
   import { linkTo } from "$lib/address";
+  import { nameLocation } from "$lib/names";
   import { session } from "$lib/session.svelte";
   import { theme } from "$lib/theme.svelte";
   import { t } from "$lib/translate";
@@ -27,7 +28,7 @@
     <div class="row">
       <div>
         <strong>{session.caller?.name}</strong>
-        <p class="muted">{session.caller?.locations?.join(", ") ?? t("All locations")}</p>
+        <p class="muted">{session.caller?.locations?.map(nameLocation).join(", ") ?? t("All locations")}</p>
         {#if session.caller?.brands}
           <p class="muted">{t("Brands: {brands}", { brands: session.caller.brands.join(", ") })}</p>
         {/if}

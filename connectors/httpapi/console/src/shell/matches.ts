@@ -1,6 +1,7 @@
 import { linkTo } from "$lib/address";
 import { get, type Path } from "$lib/api";
-import { findCustomerId } from "$lib/lookups";
+import { findCustomerId, isSearchable, searchLocations, searchStaff } from "$lib/lookups";
+import { nameLocation, nameStaff } from "$lib/names";
 import { nameProduct, noteProducts } from "$lib/products";
 import { findLink, type RefKind } from "$lib/references";
 import { session } from "$lib/session.svelte";
@@ -13,7 +14,10 @@ export interface Match {
   link: string | (() => Promise<string>);
 }
 
-/** Finds the things whose id begins with the text, and items by their name. An e-mail address, +… or KIND:… is put into no address. */
+/**
+ * Finds the things whose id begins with the text, and items, locations and staff by their name.
+ * An e-mail address, +… or KIND:… is put into no address.
+ */
 export async function findMatches(text: string): Promise<Match[]> {
   if (!text || !session.isRetail) return [];
   const customers = /^\+|[:@]/.test(text) && session.allows("/v1/actions", "post") ? [matchCustomer(text)] : [];
@@ -23,8 +27,8 @@ export async function findMatches(text: string): Promise<Match[]> {
     ["order", "/v1/orders", async () => (await get("/v1/orders", query)).items.map((item) => item.order)],
     ["item", "/v1/stock", async () => (await get("/v1/stock", query)).items.map((item) => item.sku)],
     ["item", "/v1/products", () => findByName(text)],
-    ["place", "/v1/locations", async () => (await get("/v1/locations", query)).items.map((item) => item.location)],
-    ["staff", "/v1/staff", async () => (await get("/v1/staff", query)).items.map((item) => item.staff)],
+    ["place", "/v1/locations", () => searchLocations(text, query.limit)],
+    ["staff", "/v1/staff", () => searchStaff(text, query.limit)],
     ["campaign", "/v1/campaigns", async () => (await get("/v1/campaigns", query)).items.map((item) => item.campaign)],
   ];
   if (text.startsWith("d-"))
@@ -56,9 +60,6 @@ export async function findMatches(text: string): Promise<Match[]> {
   return matches;
 }
 
-/** The node refuses a search without a word, or with too many. */
-const isSearchable = (text: string) => /[\p{L}\p{N}]/u.test(text) && text.length <= 100;
-
 async function findByName(text: string): Promise<string[]> {
   if (!isSearchable(text)) return [];
   const { items } = await get("/v1/products", { words: [text], limit: 8, consistency: "stale" });
@@ -66,9 +67,15 @@ async function findByName(text: string): Promise<string[]> {
   return items.map((product) => product.sku);
 }
 
+const namers: Partial<Record<RefKind, (id: string) => string>> = {
+  item: nameProduct,
+  place: nameLocation,
+  staff: nameStaff,
+};
+
 function matchId(kind: RefKind, id: string): Match {
-  const name = kind === "item" ? nameProduct(id) : "";
-  return { kind, text: name ? `${name} (${id})` : id, link: findLink(kind, id) ?? "" };
+  const name = namers[kind]?.(id);
+  return { kind, text: name && name !== id ? `${name} (${id})` : id, link: findLink(kind, id) ?? "" };
 }
 
 function matchCustomer(text: string): Match {

@@ -1,6 +1,7 @@
 <!-- @component A field whose value is a parameter of the address. With `codes` it is a choice. -->
 <script lang="ts">
   import { route } from "$lib/route.svelte";
+  import { reportOutcome } from "$lib/toast.svelte";
   import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
 
@@ -10,6 +11,10 @@
     codes?: readonly string[];
     nameChoice?: (code: string) => string;
     suggestions?: string[];
+    /** What a person reads in place of a value or a suggestion. */
+    nameValue?: (value: string) => string;
+    /** Returns the value that an entered text stands for. */
+    resolveValue?: (text: string) => Promise<string>;
     unset?: string;
     type?: "search" | "date";
     /** Gets the text when the field is entered, and after each key. */
@@ -21,6 +26,8 @@
     codes,
     nameChoice = nameCode,
     suggestions,
+    nameValue = (value) => value,
+    resolveValue,
     unset = t("Any"),
     type = "search",
     ontype,
@@ -33,7 +40,15 @@
   }
 
   function onchange(event: { currentTarget: { value: string } }) {
-    route.open(route.linkWith({ [name]: event.currentTarget.value.trim() }));
+    const text = event.currentTarget.value.trim();
+    const openValue = (chosen: string) => route.open(route.linkWith({ [name]: chosen }));
+    if (!text || !resolveValue) return openValue(text);
+    const { hash } = route;
+    void reportOutcome(async () => {
+      const chosen = await resolveValue(text);
+      if (route.hash.split("?")[0] === hash.split("?")[0]) openValue(chosen); // unless the person has left the page
+      return "";
+    });
   }
 </script>
 
@@ -44,7 +59,7 @@
     </select>
   {:else}<input
       {type}
-      {value}
+      value={nameValue(value)}
       {onchange}
       onfocus={reportText}
       oninput={reportText}
@@ -53,5 +68,5 @@
     />{/if}
 </label>
 {#if suggestions}<datalist {id}>
-    {#each suggestions as suggestion (suggestion)}<option value={suggestion}></option>{/each}
+    {#each suggestions as suggestion (suggestion)}<option value={suggestion}>{nameValue(suggestion)}</option>{/each}
   </datalist>{/if}

@@ -1,6 +1,6 @@
 <!--
 @component One or more ids, as links if the token may follow them. An item has its name beside it.
-A location or an employee is shown by name, with the id as its tooltip.
+A location or an employee is shown by name, with the id in its tooltip.
 -->
 <script lang="ts">
   import { nameLocation, nameStaff } from "$lib/names";
@@ -32,8 +32,13 @@ A location or an employee is shown by name, with the id as its tooltip.
 >
   {#each ids as each, index (each)}
     {const href = $derived(findLink(kind, each))}
-    <svelte:element this={href ? "a" : "span"} href={href && href + query} title={each}>
-      {text ?? shortenId(labels[index] ?? each)}
+    {const label = $derived(labels[index] ?? each)}
+    <svelte:element
+      this={href ? "a" : "span"}
+      href={href && href + query}
+      title={label === each ? each : `${label} (${each})`}
+    >
+      {text ?? shortenId(label)}
     </svelte:element>
     {#if isNamed && nameProduct(each)}<span class="name">{nameProduct(each)}</span>{/if}
   {:else}<span class="muted">–</span>{/each}

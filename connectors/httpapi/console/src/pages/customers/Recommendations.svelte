@@ -1,6 +1,7 @@
 <script lang="ts">
   import { get } from "$lib/api";
   import { formatQuantity, formatSentence } from "$lib/format";
+  import { nameLocation } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
@@ -15,7 +16,7 @@
     { personal: true },
   );
   const describeStock = (place?: string) =>
-    place ? t("In stock at {place}", { place }) : t("In stock at any location");
+    place ? t("In stock at {place}", { place: nameLocation(place) }) : t("In stock at any location");
 </script>
 
 <Card title={t("Recommended")} about={answer.value && describeStock(answer.value.location)}>

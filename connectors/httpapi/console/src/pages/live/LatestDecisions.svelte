@@ -1,5 +1,6 @@
 <script lang="ts">
   import { get } from "$lib/api";
+  import { fetchLocationNames } from "$lib/lookups";
   import { Poll } from "$lib/poll.svelte";
   import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
@@ -21,6 +22,9 @@
       .sort((a, b) => Date.parse(b.time ?? "") - Date.parse(a.time ?? ""))
       .slice(0, limit),
   );
+
+  // The feed carries no names.
+  $effect(() => fetchLocationNames(feed.entries.slice(0, limit).flatMap((entry) => entry.served_by)));
 
   // A row must not move away from under the pointer or the focus.
   let held = $state.raw<typeof latest>();

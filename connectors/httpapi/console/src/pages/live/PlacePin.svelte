@@ -3,6 +3,7 @@
   import StoreIcon from "@lucide/svelte/icons/store";
   import WarehouseIcon from "@lucide/svelte/icons/warehouse";
   import { linkTo } from "$lib/address";
+  import { nameLocation } from "$lib/names";
   import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import type { Site } from "./layout";
@@ -14,7 +15,10 @@
     onpoint: (isPointed: boolean) => void;
   }
   let { pin, taken, served, onpoint }: Props = $props();
-  const place = $derived([pin.location, pin.city].filter(Boolean).join(", "));
+  const name = $derived(nameLocation(pin.location));
+  const place = $derived(
+    [name === pin.location ? name : `${name} (${pin.location})`, pin.city].filter(Boolean).join(", "),
+  );
   const Symbol = $derived({ warehouse: WarehouseIcon, web: GlobeIcon }[pin.kind] ?? StoreIcon);
 </script>
 
@@ -29,7 +33,7 @@
   onblur={() => onpoint(false)}
 >
   <span data-tone={served ? "good" : taken ? "info" : "neutral"}><Symbol size={16} /></span>
-  <strong>{pin.location}</strong>
+  <strong>{name}</strong>
   <small class="figures">
     {served
       ? t("{served} fulfilled", { served })
@@ -73,5 +77,16 @@
     overflow: hidden;
     text-overflow: ellipsis;
     white-space: nowrap;
+  }
+  /* A name is often longer than an id, so it may take two lines. */
+  strong {
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 2;
+    line-clamp: 2;
+    font-size: var(--text-small);
+    line-height: 1.15;
+    white-space: normal;
+    overflow-wrap: anywhere;
   }
 </style>

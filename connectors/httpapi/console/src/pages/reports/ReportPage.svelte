@@ -1,7 +1,7 @@
 <script lang="ts">
   import { getAbortSignal } from "svelte";
   import DownloadIcon from "@lucide/svelte/icons/download";
-  import { type Schemas, get } from "$lib/api";
+  import { get } from "$lib/api";
   import { formatTime } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { hasStatus } from "$lib/request";
@@ -16,7 +16,7 @@
   import PlaceFilter from "$ui/PlaceFilter.svelte";
   import LiftReport from "./LiftReport.svelte";
   import ReportFigures from "./ReportFigures.svelte";
-  import { downloadReport, explainHelp, followRun, nameColumn, rowsOfPage, runReport } from "./report";
+  import { downloadReport, explainHelp, followRun, nameColumn, readReport, rowsOfPage, runReport } from "./report";
 
   let { id }: { id: string } = $props();
   let percent = $state(0);
@@ -45,7 +45,7 @@
       const { question, signal } = run;
       const limit = id === "lift" ? undefined : String(rowsOfPage); // lift shows all its rows
       const response = await runReport({ ...question, limit }, signal, (done) => (percent = done));
-      const report: Schemas["ReportBody"] = await response.json();
+      const report = await readReport(response);
       return { report, readRows: followRun(question, report.run, signal) };
     },
     { everyMs: 0 },

@@ -1,11 +1,18 @@
 <script lang="ts">
-  import type { RefKind } from "$lib/references";
   import { t } from "$lib/translate";
   import Cell from "$ui/Cell.svelte";
   import Ref from "$ui/Ref.svelte";
   import Table from "$ui/Table.svelte";
   import type { Sort } from "$ui/cells";
-  import { formatComparison, formatShown, isFigure, nameColumn, type ShownColumn } from "./report";
+  import {
+    findNamed,
+    formatComparison,
+    formatShown,
+    isFigure,
+    nameColumn,
+    placeColumns,
+    type ShownColumn,
+  } from "./report";
 
   interface Props {
     columns: ShownColumn[];
@@ -14,16 +21,19 @@
     presorted?: boolean;
   }
   let { columns, rows, sort = $bindable(), presorted }: Props = $props();
-  const kinds: Record<string, RefKind> = { place: "place", origin: "place", fulfiller: "place", sku: "item" };
 </script>
 
 <Table {rows} {presorted} bind:sort empty={t("No data. Choose a longer period or another location.")}>
   {#snippet row(cells)}{#each columns as shown (shown.at)}
       {const { column, at } = $derived(shown)}
-      {const kind = $derived(kinds[column.name])}
       {const id = $derived(String(cells?.[at] ?? ""))}
       <Cell label={nameColumn(column.name)} numeric={isFigure(column)}>
-        {#if kind}<Ref {kind} {id} text={id} />{:else}{formatShown(cells, shown)}{/if}
+        {const text = $derived(formatShown(cells, shown))}
+        {#if column.name === "sku"}<Ref kind="item" {id} text={id} />
+        {:else if placeColumns.includes(column.name)}<Ref kind="place" {id} />
+        {:else if id && text !== id && findNamed(column.name, id)}
+          <span title={id} data-ids={id} data-names={text}>{text}</span>
+        {:else}{text}{/if}
         {#if shown.before >= 0}<p><small>{formatComparison(cells ?? [], shown)}</small></p>{/if}
       </Cell>{/each}{/snippet}
 </Table>

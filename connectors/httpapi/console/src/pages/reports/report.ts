@@ -1,6 +1,7 @@
 import type { Query } from "$lib/address";
 import { buildAddress, sendRequest, type Schemas } from "$lib/api";
 import { formatAmount, formatNumber, formatSentence, formatShare } from "$lib/format";
+import { nameLocation, nameStaff, noteNames } from "$lib/names";
 import { hasStatus } from "$lib/request";
 import { session } from "$lib/session.svelte";
 import { findTranslation, t } from "$lib/translate";
@@ -28,6 +29,13 @@ export async function runReport(
   }
 }
 
+/** Takes the report from the answer of `runReport`. */
+export async function readReport(response: Response): Promise<Schemas["ReportBody"]> {
+  const report: Schemas["ReportBody"] = await response.json();
+  noteNames(report);
+  return report;
+}
+
 export const rowsOfPage = 50;
 
 /** Reads other rows of the report that is shown. */
@@ -41,7 +49,7 @@ export function followRun(question: Query, run: string, signal: AbortSignal): Re
       if (!hasStatus(error, 404)) throw error;
       return runReport(asked, signal);
     });
-    const report: Schemas["ReportBody"] = await response.json();
+    const report = await readReport(response);
     run = report.run;
     return report;
   };
@@ -77,12 +85,27 @@ export function isFigure(column: Schemas["Column"]): boolean {
   return !["text", "day", "month"].includes(column.type);
 }
 
+export const placeColumns = ["place", "origin", "fulfiller"];
+
+/** What the id in a cell stands for, if it is a location or an employee. An account is such as `staff:lin`. */
+export function findNamed(column: string, text: string): { kind: "place" | "staff"; id: string } | undefined {
+  if (placeColumns.includes(column)) return { kind: "place", id: text };
+  if (column === "agent") return { kind: "staff", id: text };
+  const [, kind, id] = (column === "account" && /^(staff|location):(.+)$/s.exec(text)) || [];
+  return id ? { kind: kind === "staff" ? "staff" : "place", id } : undefined;
+}
+
 function formatCell(cell: unknown, column: Schemas["Column"], currency = ""): string {
   const text = String(cell ?? "");
   if (!text) return isFigure(column) ? "–" : t("Not given");
   if (column.type === "money") return formatAmount(text, currency);
   if (column.type === "count" || column.type === "score") return formatNumber(text);
   if (isFigure(column)) return formatShare(text);
+  const named = findNamed(column.name, text);
+  if (named) {
+    const name = named.kind === "place" ? nameLocation(named.id) : nameStaff(named.id);
+    return name === named.id ? text : name;
+  }
   return column.values || ["channel", "kind", "reason"].includes(column.name) ? nameCode(text) : text;
 }
 

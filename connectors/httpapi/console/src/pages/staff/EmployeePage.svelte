@@ -1,6 +1,7 @@
 <script lang="ts">
   import { get } from "$lib/api";
   import { findEmployee } from "$lib/lookups";
+  import { nameStaff } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
   import { session } from "$lib/session.svelte";
@@ -23,7 +24,7 @@
   });
 </script>
 
-<Page title={id}>
+<Page title={nameStaff(id)}>
   <Card>
     <Loaded from={employee}>
       {#snippet children(person)}{#if person}<Facts>
@@ -33,7 +34,7 @@
               label={t("Department")}
             >
               {person.department || "–"}
-            </Fact>
+            </Fact>{#if person.name}<Fact label={t("ID")}>{id}</Fact>{/if}
           </Facts>{:else}<Empty
             text={t("None of your locations has a record of this employee. Check the spelling.")}
           />{/if}{/snippet}

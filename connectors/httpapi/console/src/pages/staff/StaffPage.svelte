@@ -13,19 +13,29 @@
   import Ref from "$ui/Ref.svelte";
 
   const staff = new Poll((consistency) =>
-    get("/v1/staff", { ...route.paging, location: route.filter("location"), consistency }),
+    get("/v1/staff", {
+      ...route.paging,
+      words: route.filter("words"),
+      location: route.filter("location"),
+      consistency,
+    }),
   );
+  const hasNames = $derived(staff.value?.items.some((person) => person.name));
 </script>
 
 <Page title={t("Staff")} about={t("Select an employee to see their alerts and attributed sales.")}>
-  <div class="fields"><Filter name="prefix" label={t("Name")} /><PlaceFilter /></div>
+  <div class="fields">
+    <Filter name="words" label={t("Name")} /><Filter name="prefix" label={t("ID")} /><PlaceFilter />
+  </div>
   <Card>
     <List
       from={staff}
       key={(person) => person.staff}
       empty={t("No employee matches. Clear a filter, or send a staff record for each employee.")}
     >
-      {#snippet row(person)}<Cell label={t("Employee")} wide><Ref kind="staff" id={person.staff} /></Cell><Cell
+      {#snippet row(person)}<Cell label={t("Employee")} wide>
+          <Ref kind="staff" id={person.staff} />
+        </Cell>{#if hasNames}<Cell label={t("ID")} value={person.staff} />{/if}<Cell
           label={t("Role")}
           value={nameCode(person.role)}
         /><Cell label={t("Location")}><Ref kind="place" id={person.location} /></Cell><Cell label={t("Manager")}>

@@ -1,5 +1,6 @@
 <script lang="ts">
   import { findPlace } from "$lib/lookups";
+  import { nameLocation } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
   import { session } from "$lib/session.svelte";
@@ -31,7 +32,7 @@
   const view = $derived(route.query.view ?? views[0]);
 </script>
 
-<Page title={id}>
+<Page title={nameLocation(id)}>
   {#snippet actions()}{#if session.hasPlace(id)}<RelatedLinks query={{ location: id }} />{/if}{/snippet}
   <Card>
     <Loaded from={place}>
@@ -41,6 +42,7 @@
             >
               {found.opens ? `${found.opens}–${found.closes} ${found.timezone}` : t("Always open")}
             </Fact><Fact label={t("Accepts returns")}>{found.takes_returns ? t("Yes") : t("No")}</Fact>
+            {#if found.name}<Fact label={t("ID")}>{id}</Fact>{/if}
           </Facts>{:else}<Empty
             text={t("This location is missing from master data. Check the spelling, or send a location record.")}
           />{/if}{/snippet}

@@ -12,12 +12,18 @@
   import Ref from "$ui/Ref.svelte";
 
   const places = new Poll((consistency) =>
-    get("/v1/locations", { ...route.paging, city: route.filter("city"), consistency }),
+    get("/v1/locations", { ...route.paging, words: route.filter("words"), city: route.filter("city"), consistency }),
   );
+  const hasNames = $derived(places.value?.items.some((place) => place.name));
 </script>
 
 <Page title={t("Locations")} about={t("Stores, warehouses and online shops, each with its stock, shelves and counts.")}>
-  <div class="fields"><Filter name="prefix" label={t("Name")} /><Filter name="city" label={t("City")} /></div>
+  <div class="fields">
+    <Filter name="words" label={t("Name")} /><Filter name="prefix" label={t("ID")} /><Filter
+      name="city"
+      label={t("City")}
+    />
+  </div>
   <Card>
     <List
       from={places}
@@ -25,17 +31,16 @@
       empty={t("No location matches. Clear a filter, or send a location record for each location.")}
     >
       {#snippet row(place)}
-        <Cell label={t("Location")} wide><Ref kind="place" id={place.location} /></Cell><Cell
-          label={t("Type")}
-          value={nameCode(place.kind)}
-        /><Cell label={t("City")} value={place.city} /><Cell
-          label={t("Channel")}
-          value={nameCode(place.channel)}
-        /><Cell label={t("Owner")} value={place.owner} /><Cell
-          label={t("Parcels a day")}
-          numeric
-          value={place.daily_capacity || t("No limit")}
-        />{/snippet}
+        <Cell label={t("Location")} wide><Ref kind="place" id={place.location} /></Cell>{#if hasNames}<Cell
+            label={t("ID")}
+            value={place.location}
+          />{/if}<Cell label={t("Type")} value={nameCode(place.kind)} /><Cell
+          label={t("City")}
+          value={place.city}
+        /><Cell label={t("Channel")} value={nameCode(place.channel)} /><Cell
+          label={t("Owner")}
+          value={place.owner}
+        /><Cell label={t("Parcels a day")} numeric value={place.daily_capacity || t("No limit")} />{/snippet}
     </List>
   </Card>
 </Page>

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { allowMissing, get } from "$lib/api";
   import { formatQuantity } from "$lib/format";
+  import { nameLocation } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { listDeductions } from "$lib/position";
   import { route } from "$lib/route.svelte";
@@ -56,7 +57,7 @@
 </script>
 
 <Card
-  title={t("History at {place}", { place: location })}
+  title={t("History at {place}", { place: nameLocation(location) })}
   about={pool === "store" ? "" : t("Stock pool: {pool}", { pool })}
 >
   {#snippet actions()}<a class="button" href={route.linkWith({ location: "", pool: "" })}>
