@@ -21,12 +21,12 @@ test("two clicks say why an order failed and where its goods are", async ({ page
   await clickLink(page, "F-0000");
   await expect(page.getByRole("alert")).toContainText("No location had stock available to promise");
   const goods = findCard(page, "Order lines");
-  await expect(goods).toContainText(/tianjin-dc\s+has 6 on hand: 6 withheld/);
-  await expect(goods).toContainText("inbound to jingan");
-  await expect(findCard(page, "Why no location")).toContainText("sanlitun");
+  await expect(goods).toContainText(/Tianjin warehouse\s+has 6 on hand: 6 withheld/);
+  await expect(goods).toContainText("inbound to Shanghai Jing'an");
+  await expect(findCard(page, "Why no location")).toContainText("Beijing Sanlitun");
   await checkView(page);
   await clickLink(goods, /^vase/);
-  await expect(findCard(page, "By location")).toContainText("tianjin-dc");
+  await expect(findCard(page, "By location")).toContainText("Tianjin warehouse");
   await checkView(page);
 });
 
@@ -70,7 +70,7 @@ test("a quote names the place that would serve", async ({ page }) => {
 
 test("Live shows places apart, charts and new decisions", async ({ page }) => {
   const pins = findCard(page, "Order flow").locator("a[title]");
-  await expect(pins.filter({ hasText: "tianjin-dc" })).toContainText("fulfilled");
+  await expect(pins.filter({ hasText: "Tianjin warehouse" })).toContainText("fulfilled");
   const boxes = await pins.evaluateAll((all) => all.map((pin): DOMRect => pin.getBoundingClientRect().toJSON()));
   for (const a of boxes)
     expect(boxes.filter((b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)).toEqual([
@@ -92,7 +92,7 @@ test("stock is listed in pages, and by place with shelves and counts", async ({ 
   await checkView(page);
   await openSection(page, "Locations");
   await checkView(page);
-  await clickLink(page, "boutique");
+  await clickLink(page, "Harbin boutique");
   await clickLink(page, "Shelves");
   await expect(findRow(page, "sunglasses-0")).toContainText("at wall");
   await checkView(page);
@@ -137,10 +137,10 @@ test("a theft from before the page was opened is acknowledged", async ({ page, s
 
 test("an alert about a customer says why this action", async ({ page }) => {
   await openSection(page, "Staff");
-  await clickLink(page, "lin");
+  await clickLink(page, "Beijing associate");
   await clickLink(page, "Notify a store associate");
   await expect(findCard(page, "Why this action")).toContainText("Notify a store associate");
-  await expect(findCard(page, "Notified")).toContainText("lin");
+  await expect(findCard(page, "Notified")).toContainText("Beijing associate");
   await checkView(page);
 });
 
@@ -173,8 +173,8 @@ test("proposals say why, and are answered from a worklist", async ({ page }) => 
 });
 
 for (const { section, link, card, text } of [
-  { section: "Service", link: "an", card: "Contacts", text: "Resolved" },
-  { section: "Staff", link: "lin", card: "Attributed sales", text: "Made the sale" },
+  { section: "Service", link: "Service agent 1", card: "Contacts", text: "Resolved" },
+  { section: "Staff", link: "Beijing associate", card: "Attributed sales", text: "Made the sale" },
   { section: "Campaigns", link: "stroll", card: "Granted by brand", text: "Halda" },
   { section: "Policies", link: "Allocation", card: "Shadow comparison", text: "Version 2" },
 ]) {

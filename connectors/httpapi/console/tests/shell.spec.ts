@@ -55,7 +55,7 @@ test("markup in an SKU and in a note stays text", async ({ page, shop }) => {
   await page.goto(`${shop}/#/orders/markup`);
   await clickLink(page, markup);
   await expectTitle(page, markup);
-  await expect(findRow(page, "jingan")).toBeVisible();
+  await expect(findRow(page, "Shanghai Jing'an")).toBeVisible();
   await expect(injected).toHaveCount(0);
   await openSection(page, "Policies");
   await clickLink(page.getByRole("main"), "Reports");

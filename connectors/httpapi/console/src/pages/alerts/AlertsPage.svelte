@@ -1,11 +1,14 @@
 <script lang="ts">
   import { get } from "$lib/api";
+  import { searchStaff } from "$lib/lookups";
+  import { nameStaff } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
   import { session } from "$lib/session.svelte";
   import { t } from "$lib/translate";
   import Card from "$ui/Card.svelte";
   import Filter from "$ui/Filter.svelte";
+  import NamedFilter from "$ui/NamedFilter.svelte";
   import Page from "$ui/Page.svelte";
   import PeriodFilter from "$ui/PeriodFilter.svelte";
   import PlaceFilter from "$ui/PlaceFilter.svelte";
@@ -32,7 +35,10 @@
 <Page title={t("Alerts")} about={t("Acknowledge an alert to show your colleagues that you are handling it.")}>
   <Tabs name="state" codes={["open", "acknowledged", "answered", "withdrawn", "expired"]} />
   <div class="fields">
-    <PlaceFilter /><Filter name="staff" label={t("Employee")} /><Filter name="sku" label={t("Item")} /><Filter
+    <PlaceFilter /><NamedFilter name="staff" label={t("Employee")} search={searchStaff} nameId={nameStaff} /><Filter
+      name="sku"
+      label={t("Item")}
+    /><Filter
       name="about"
       label={t("About")}
       codes={["stock", "store", "master_data", ...(session.hasRole("customers") ? ["customer"] : [])]}
