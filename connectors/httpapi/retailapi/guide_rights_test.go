@@ -19,7 +19,7 @@ var (
 	guideRoutes = []string{
 		"GET /v1/alerts", "GET /v1/alerts/{id}", "GET /v1/orders", "GET /v1/orders/{order}", "GET /v1/stock", "GET /v1/stock/{sku}", "GET /v1/stock/{sku}/overview",
 		"GET /v1/guide/alerts", "GET /v1/guide/credit", "GET /v1/guide/orders", "POST /v1/guide/cards", "POST /v1/guide/consents",
-		"POST /v1/coupon-checks", "POST /v1/events", "POST /v1/redemptions",
+		"POST /v1/coupon-checks", "POST /v1/events", "POST /v1/redemptions", "POST /v1/return-checks",
 	}
 	guideEvents = []string{"alert.acknowledged", "alert.outcome", "coupon.redeemed", "order.collected", "order.picking", "order.ready",
 		"order.rejected", "order.shipped", "return.received"}

@@ -40,11 +40,14 @@ func openGuidedShop(t *testing.T) *guidedShop {
 }
 
 func openShopFor(t *testing.T, tokens []access.Token) *guidedShop {
-	s := &guidedShop{Shop: openShop(t, 1, func(cfg *assembly.Config) { cfg.Durability = "memory" })}
+	s := &guidedShop{Shop: openShop(t, 1, func(cfg *assembly.Config) {
+		cfg.Durability, cfg.RecipientTypes = "memory", []string{"account"}
+	})}
 	n := s.Cluster.Nodes[0]
 	var err error
 	s.APIs[0], err = httpapi.New(httpapi.Config{Cluster: n, Plan: n.Plan, Decoder: n.Decoder, Encoder: n.Encoder,
-		Features: retailapi.Features(), Timeout: time.Minute, Tokens: []string{"all"}, NamedTokens: tokens,
+		OpenRecipient: n.OpenRecipient,
+		Features:      retailapi.Features(), Timeout: time.Minute, Tokens: []string{"all"}, NamedTokens: tokens,
 		Audit: func(_ context.Context, token, route string, customers []string) error {
 			s.Audited = append(s.Audited, token+" "+route+" "+strings.Join(customers, ","))
 			return s.auditFault
