@@ -141,7 +141,12 @@ export class Rig {
   }
 
   /** Starts a process for each node. They ask for tokens. */
-  async startCluster(size: number, settings: object = {}, httpSettings: object = {}, { hasArchive = false } = {}) {
+  async startCluster(
+    size: number,
+    settings: object = {},
+    httpSettings: object = {},
+    { hasArchive = false, recipientTypes = [] as string[] } = {},
+  ) {
     const { kafka } = await this.startBroker();
     const key = join(this.#folder, "people.key");
     execFileSync(join(programs, "anabranch"), ["key", "create", key]);
@@ -155,7 +160,7 @@ export class Rig {
         node: { id, data: join(this.#folder, id), http, peer: peers[index], zone: `zone-${index + 1}` },
         cluster: { name: "retail", join: size > 1 ? peers : undefined, ...settings },
         kafka: { brokers: [kafka] },
-        privacy: { pseudonym_key_file: key },
+        privacy: { pseudonym_key_file: key, recipient_types: recipientTypes },
         http: { auth: { tokens_file: tokensFile }, ...httpSettings },
         archive: hasArchive ? { url: join(this.#folder, "archive") } : undefined,
       };

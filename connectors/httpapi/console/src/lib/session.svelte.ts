@@ -1,5 +1,6 @@
 import { finishSignIn, forgetAccount } from "./account";
 import { get, toError, type Path, type Schemas } from "./api";
+import { errorWording } from "./errors";
 import { route } from "./route.svelte";
 
 /** What this node offers, and what the token may do of that. */
@@ -18,6 +19,7 @@ class Session {
     this.title = rights.title;
     this.#rights = rights;
     this.caller = caller;
+    errorWording.isPlain = () => route.section === "store" || caller.roles?.join() === "guide";
     this.signInFault = undefined;
   }
 

@@ -3,7 +3,7 @@
   import { post } from "$lib/api";
   import { session } from "$lib/session.svelte";
   import { t } from "$lib/translate";
-  import { isApplied } from "$lib/write";
+  import { explainOutcome, isApplied } from "$lib/write";
   import Action from "$ui/Action.svelte";
 
   let { alert, ondone }: { alert: string; ondone: () => Promise<void> } = $props();
@@ -19,8 +19,7 @@
         staff: session.caller?.staff,
       },
     });
-    if (!isApplied(answer))
-      throw new Error(t("The alert is still open: {reason}", { reason: answer.detail ?? answer.outcome }));
+    if (!isApplied(answer)) throw new Error(explainOutcome(answer));
     await ondone();
     return t("The alert is acknowledged.");
   }
