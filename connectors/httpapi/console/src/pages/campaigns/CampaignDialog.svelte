@@ -7,6 +7,7 @@
   import Field from "../marketing/Field.svelte";
   import { localTime, names } from "../marketing/notations";
   import type { Campaign } from "./campaigns";
+  import CouponValue from "./CouponValue.svelte";
 
   interface Props {
     edit: Edit<Campaign>;
@@ -60,5 +61,6 @@
         <input type="number" required min="1" max="100" bind:value={draft.per_person} />
       </label>
     </div>
+    <CouponValue {edit} />
   {/if}
 </EditDialog>
