@@ -1,28 +1,43 @@
-import { expect, type Locator, type Page } from "@playwright/test";
+import { expect, type Locator, type Page, type Route } from "@playwright/test";
 import { checkView, clickButton, clickLink, expectTitle, findCard, findMenu, markup, signIn, test } from "./fixtures";
 import { callApi, nameToken, placeOrder, sendEvent } from "./rig";
+import { denyCamera, holdBeforeCamera, scanScreen, scanWithWedge } from "./scanning";
 
 test.use({ viewport: { width: 390, height: 844 }, hasTouch: true });
 
 const mei = [{ type: "loyalty", value: "shopper-mei", authenticated: true }];
 const beacon = { uuid: "f7826da6-4fa2-4e98-8024-bc5b71e0893e", major: 1, minor: 7 };
+const soldAt = new Date().toISOString();
 const scarf = `Silk scarf ${markup}`;
 
 async function stockStores(url: string) {
   const send = (type: string, fields: object) => sendEvent(url, { type, ...fields });
   for (const name of ["credit", "coupons"]) await send("policy.published", { name, [name]: { enabled: true } });
-  await send("location", { location: "harbour", kind: "store", takes_returns: true, lat: 31.23, lon: 121.49 });
-  await send("location", { location: "hill", kind: "store", lat: 31.25, lon: 121.47 });
+  await send("location", {
+    location: "harbour",
+    name: "Harbour Mall",
+    kind: "store",
+    takes_returns: true,
+    lat: 31.23,
+    lon: 121.49,
+  });
+  await send("location", { location: "hill", name: "Hill Street", kind: "store", lat: 31.25, lon: 121.47 });
   await send("staff", { staff: "g-1", role: "guide", location: "harbour" });
   await send("beacon", { beacon: `${beacon.uuid}/1/7`, location: "harbour", zone: "entrance" });
   await send("beacon", { beacon: `${beacon.uuid}/2/7`, location: "hill", zone: "entrance" });
-  await send("campaign", { campaign: "autumn", coupons: true, budget: 10 });
+  await send("campaign", { campaign: "autumn", coupons: true, budget: 10, discount_amount: "50", currency: "CNY" });
   for (const [sku, name, size, location] of [
     ["coat-m", "Wool coat", "M", "harbour"],
     ["boot-38", "Chelsea boot", "38", "hill"],
     ["scarf", scarf, "", "harbour"],
   ]) {
-    await send("product", { sku, name, variant: size ? [{ name: "size", value: size }] : [] });
+    await send("product", {
+      sku,
+      name,
+      price: "1290",
+      currency: "CNY",
+      variant: size ? [{ name: "size", value: size }] : [],
+    });
     await send("stock.counted", { sku, location, quantity: 20 });
   }
 }
@@ -79,7 +94,10 @@ async function serveCustomer(page: Page, url: string) {
     await expect(findItem(looked, "Wool coat, M")).toContainText("In stock here");
   });
   expect(taps).toBeLessThanOrEqual(2);
-  await expect(findItem(looked, "Chelsea boot, 38")).toContainText("Not here, but at hill");
+  await expect(findItem(looked, "Chelsea boot, 38")).toContainText("Not here, but at Hill Street");
+  await expect(findItem(looked, "Wool coat, M")).toContainText(/1,290\.00\sCNY/);
+  await expect(page.getByRole("definition")).toHaveText(["entrance", /\w/, "shopper-mei"]);
+  await expect(page.getByRole("term")).toHaveText(["Now in the zone", "Tier", "Reference (Loyalty)"]);
   await checkView(page);
 
   await clickButton(page, "Record consent");
@@ -132,39 +150,91 @@ async function workOffOrders(page: Page, url: string) {
   await expect.poll(async () => (await callApi(`${url}/v1/orders/W-2`)).lines[0].failed).toBeGreaterThan(0);
 }
 
-async function takeReturn(page: Page, url: string) {
+async function takeReturns(page: Page, url: string) {
   const dialog = page.getByRole("dialog");
+  const expectRefusal = async (text: string, field: string) => {
+    await clickButton(dialog, "Record the return");
+    await expect(dialog.getByRole("alert")).toContainText(text);
+    await expect(dialog.getByLabel(field, { exact: true })).toBeFocused();
+  };
+  const chooseItem = async (typed: string, name: string) => {
+    await dialog.getByLabel("Item", { exact: true }).fill(typed);
+    await expect(dialog.getByRole("radio", { name })).toBeChecked();
+  };
+  const correctGoods = async () => {
+    await chooseItem("chelsea", "Chelsea boot");
+    await expectRefusal("This item is not on the order or receipt.", "Item");
+    await chooseItem("wool", "Wool coat");
+    await dialog.getByLabel("Quantity").fill("11");
+    await expectRefusal("That is more than can be returned.", "Quantity");
+    await checkView(page);
+    await dialog.getByLabel("Quantity").fill("1");
+    await clickButton(dialog, "Record the return");
+    await expect(dialog).toBeHidden();
+    await expectToast(page, "The return of Wool coat, M is reported.");
+  };
+
   await clickButton(page, "Take a return");
   await dialog.getByLabel("Order number").fill("P-9");
-  await dialog.getByLabel("Item").fill("wool");
-  await clickButton(dialog, "Record the return");
-  await expect(dialog.getByRole("alert")).toHaveText("No order has this number.");
-  await checkView(page);
+  await chooseItem("wool", "Wool coat");
+  await expectRefusal("No order has this number.", "Order number");
   await dialog.getByLabel("Order number").fill("P-1");
-  await clickButton(dialog, "Record the return");
-  await expectToast(page, "The return of Wool coat, M is reported.");
+  await correctGoods();
   expect((await callApi(`${url}/v1/orders/P-1`)).lines[0].returned).toBe(1);
+
+  await clickButton(page, "Take a return");
+  await dialog.getByLabel("Proof of purchase").selectOption("A POS receipt");
+  await dialog.getByLabel("Receipt number").fill("7");
+  await dialog.getByLabel("Day of the sale").fill(soldAt.slice(0, 10));
+  await chooseItem("wool", "Wool coat");
+  await expectRefusal("No receipt has this number", "Receipt number");
+  await dialog.getByLabel("Receipt number").fill("1");
+  await dialog.getByLabel("Sold at").fill("hill street");
+  await expect(dialog.locator("datalist option")).toHaveAttribute("value", "hill");
+  await expectRefusal("No receipt has this number", "Receipt number");
+  await dialog.getByLabel("Sold at").fill("harbour mall");
+  await expect(dialog.locator("datalist option")).toHaveAttribute("value", "harbour");
+  await correctGoods();
+
+  expect((await callApi(`${url}/v1/dead-letters`)).dead_letters).toEqual([]);
+  await placeOrder(url, "P-9", { sku: "coat-m" }); // a parked return would now show
+  const { returns = [], parked = 0 } = await callApi(`${url}/v1/orders/P-9`);
+  expect({ returns, parked }).toEqual({ returns: [], parked: 0 });
 }
 
 async function redeemCoupon(page: Page, code: string) {
   const dialog = page.getByRole("dialog");
-  const check = async () => {
-    await clickButton(page, "Check a coupon");
-    await dialog.getByLabel("Coupon code").fill(code);
-    await clickButton(dialog, "Check the code");
-  };
-  await check();
-  await expect(dialog).toContainText("Campaign: autumn");
+  await clickButton(page, "Check a coupon");
+  await scanWithWedge(page, `${"0".repeat(26)}\n`);
+  await expect(dialog.getByRole("alert")).toHaveText("No coupon has this code.");
+  await scanWithWedge(page, `]Q1${code.toLowerCase()}`);
+  await expect(dialog.getByRole("status")).toContainText(/50\.00\sCNY off.*Campaign: autumn/s);
+  await scanWithWedge(page, `\n${code}\n\n`); // neither Enter nor a second scan redeems
+  await expect(dialog.getByRole("status")).toContainText("This coupon is valid.");
   await checkView(page);
+  for (const colorScheme of ["dark", "light"] as const) {
+    await page.emulateMedia({ colorScheme });
+    await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
+    expect(await scanScreen(dialog)).toEqual([code]);
+  }
   await clickButton(dialog, "Redeem");
-  await expectToast(page, "The coupon is redeemed.");
-  await check();
+  await expect(page.getByRole("status").last()).toContainText(/The coupon is redeemed\. Give 50\.00\sCNY off/);
+
+  await clickButton(page, "Check a coupon");
+  await denyCamera(page);
+  await clickButton(dialog, "Scan with the camera");
+  await expect(dialog.getByRole("alert")).toContainText("The browser may not use the camera.");
+  await checkView(page);
+  await clickButton(dialog, "Stop the camera");
+  const isCameraOn = await holdBeforeCamera(page, code);
+  await clickButton(dialog, "Scan with the camera");
   await expect(dialog.getByRole("alert")).toHaveText("This coupon has been used already.");
+  expect(await isCameraOn()).toBe(false);
   await clickButton(dialog, "Close");
 }
 
 test("a guide does the day's work on a phone", async ({ page, rig }) => {
-  const { url } = await rig.startCluster(1);
+  const { url } = await rig.startCluster(1, {}, {}, { recipientTypes: ["loyalty"] });
   await stockStores(url);
   await sendEvent(url, { type: "consent.changed", identifiers: mei, purpose: "marketing", granted: true });
   const identifiers = [...mei, { type: "device", value: "phone-of-mei" }];
@@ -175,7 +245,7 @@ test("a guide does the day's work on a phone", async ({ page, rig }) => {
   await placeOrder(url, "W-1", { sku: "scarf" });
   await placeOrder(url, "W-2", { sku: "scarf", quantity: 2 });
   await placeOrder(url, "P-1", { sku: "coat-m" }, { pickup: { location: "harbour" } });
-  const sale = { receipt: "1", location: "harbour", staff: "g-1", channel: "own_store", currency: "CNY" };
+  const sale = { time: soldAt, receipt: "1", location: "harbour", staff: "g-1", channel: "own_store", currency: "CNY" };
   const lines = [{ line: 1, sku: "coat-m", quantity: 1, unit_price: "1290" }];
   await sendEvent(url, { type: "sale.completed", ...sale, lines });
   await sendEvent(url, { type: "stock.asked", sku: "boot-38", location: "harbour" });
@@ -187,6 +257,7 @@ test("a guide does the day's work on a phone", async ({ page, rig }) => {
 
   await signIn(page, url, "guide");
   await expectTitle(page, "Store");
+  await expect(page.getByRole("main")).toContainText("Today’s work at Harbour Mall");
   await clickButton(page, "Menu");
   await expect(findMenu(page).getByRole("link")).toHaveText(["Store", "Orders", "Stock"]);
   await clickButton(page, "Menu");
@@ -199,7 +270,7 @@ test("a guide does the day's work on a phone", async ({ page, rig }) => {
   leaveStore();
 
   await workOffOrders(page, url);
-  await takeReturn(page, url);
+  await takeReturns(page, url);
   await redeemCoupon(page, code);
   await expect(findCard(page, "Your attributed sales this month")).toContainText("CNY");
 
@@ -225,10 +296,73 @@ test("a guide does the day's work on a phone", async ({ page, rig }) => {
   await signIn(page, url, "admin");
   await page.goto(`${url}/#/store`);
   await checkView(page);
-  await clickButton(findCard(page, "Choose your store"), "harbour");
+  await page.getByLabel("Store name or id").fill("mall");
+  await expect(findCard(page, "Choose your store").getByRole("button")).toHaveCount(1);
+  await clickButton(findCard(page, "Choose your store"), "Harbour Mall");
   await expect(findCard(page, "Alerts")).toContainText("Chelsea boot, 38 is sold out here.");
   await page.evaluate(() => localStorage.setItem("language", "zh-CN"));
   await page.reload();
   await expect(findCard(page, "提醒")).toContainText("Chelsea boot, 38 在本店已售罄。");
   await checkView(page);
+});
+
+test("store staff get errors in Chinese", async ({ page, rig }) => {
+  const { url } = await rig.startCluster(1);
+  await stockStores(url);
+  await placeOrder(url, "W-1", { sku: "coat-m" });
+  await page.addInitScript(() => localStorage.setItem("language", "zh-CN"));
+  await page.addInitScript((token) => sessionStorage.setItem("token", token), nameToken("guide"));
+  await page.goto(url);
+  const dialog = page.getByRole("dialog");
+
+  await clickButton(page, "核销优惠券");
+  await scanWithWedge(page, "1");
+  const unavailable = { code: "unavailable", detail: "check: group 3 has no leader" };
+  const failures: [(route: Route) => Promise<void>, string][] = [
+    [(route) => route.abort(), "节点没有响应。"],
+    [(route) => route.fulfill({ contentType: "text/html", body: "<p>Sign in to the Wi-Fi" }), "无法读取节点的响应。"],
+    [(route) => route.fulfill({ status: 502, body: "Bad Gateway" }), "网络返回错误 502。"],
+    [(route) => route.fulfill({ status: 503, json: unavailable }), "系统暂时不可用，请稍后重试。"],
+    [(route) => route.continue(), "券码不存在。"],
+  ];
+  for (const [answer, text] of failures) {
+    await page.route("**/v1/coupon-checks", answer, { times: 1 });
+    await dialog.locator(".primary").click();
+    await expect(dialog.getByRole("alert")).toHaveText(text);
+  }
+  await scanWithWedge(page, await claimCoupon(url));
+  await expect(dialog.getByRole("status")).toContainText(/减 50\.00\sCNY/);
+  await checkView(page);
+  await page.keyboard.press("Escape");
+
+  // The order is cancelled while its dialog is open.
+  await findItem(page.getByRole("main"), "W-1").getByRole("button").last().click();
+  await dialog.getByRole("checkbox").check();
+  await sendEvent(url, { type: "order.cancelled", order: "W-1" });
+  await dialog.locator(".primary").click();
+  await expect(dialog.getByRole("alert")).toHaveText("本店预留的件数少于此数，请重新查看列表。");
+  await checkView(page);
+});
+
+test("a coupon has the value that a marketer has entered", async ({ page, rig }) => {
+  const { url } = await rig.startCluster(1);
+  await stockStores(url);
+  const code = await claimCoupon(url);
+  const dialog = page.getByRole("dialog");
+  await signIn(page, url, "admin");
+  await page.goto(`${url}/#/campaigns`);
+  await page.getByRole("button", { name: /^Edit/ }).click();
+  await expect(dialog.getByLabel("Amount off")).toHaveValue("50");
+  await dialog.getByLabel("Currency").focus();
+  await checkView(page);
+  await dialog.getByLabel("Coupon value").selectOption("A percentage");
+  await dialog.getByLabel("Percent off").fill("12.5");
+  await dialog.locator(".primary").click();
+  await expect(dialog).toBeHidden();
+
+  await page.goto(`${url}/#/store`);
+  await clickButton(page, "Harbour Mall");
+  await clickButton(page, "Check a coupon");
+  await scanWithWedge(page, `${code}\n`);
+  await expect(dialog.getByRole("status")).toContainText("12.5% off");
 });

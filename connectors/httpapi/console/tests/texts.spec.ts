@@ -131,6 +131,51 @@ test("the advice on dead letters and the effects of switches have Chinese", () =
   expect(texts.filter((text) => chinese.translate(text) === text)).toEqual([]);
 });
 
+/** The files, with their constants, that answer the requests of store pages or handle the events that those send. */
+const storeHandlers: [folder: string, names: RegExp][] = [
+  ["connectors/httpapi", /^(api|batch|events|guard|limit|lists|listquestion|lookup|parameter|startup)\.go$/],
+  ["connectors/httpapi", /^(access|backend|problem|route)\/\w+\.go$/],
+  ["connectors/httpapi/retailapi", /^(guide\w*|coupons|returns|commands|eventaccess\w*|ownership)\.go$/],
+  ["operators/order", /^(fulfilment|shipment|tostore|pickup|reallocate|returns|earlyreturn|match|verdict)\.go$/],
+  ["operators/order", /^(intake\/\w+|till\/(refund|receipt_return|returncheck)|trade\/\w+|preview\/returns)\.go$/],
+  ["operators", /^(action\/router|event\/(validate|bundle)|coupon\/(coupon|check))\.go$/],
+];
+
+/** The decoder and the core choose these without naming them in a handler. */
+const indirectCodes = [
+  ...["missing_field", "string_too_long", "invalid_utf8", "identifier_invalid", "clock_ahead", "clock_behind"],
+  ...["operator_error", "operator_panic", "row_too_large", "record_too_large", "too_many_emits", "too_many_rows"],
+];
+
+function listStoreCodes(): string[] {
+  const definitions = readSources("connectors", /(?<!_gen)\.go$/) + readSources("operators", /(?<!_gen)\.go$/);
+  const handlers = storeHandlers.map(([folder, names]) => readSources(folder, names)).join("\n");
+  const uses =
+    /(?:Rejectf\(|refuseReturn\(|\bNew\([\w.]+,\s*|Code: |Reason: |return )((?:\w+\.)?(?:[cC]ode|Reason)[A-Z]\w+)\b(?!\()/g;
+  const codes = [...new Set(findAll(handlers, uses))].map((use) => {
+    const definition = new RegExp(`\\b${use.split(".").at(-1)} += "(\\w+)"`, "g");
+    // Several packages may have a constant of one name. That of a handler wins.
+    const [code] = [...findAll(handlers, definition), ...findAll(definitions, definition)];
+    return code ?? `the value of ${use}`;
+  });
+  return [...new Set([...codes, ...indirectCodes])];
+}
+
+test("every error that store pages can get has Chinese", () => {
+  const script = readText(join(source, "lib/errors.ts"));
+  const explained = findAll(script, /"([a-z0-9_]+)"/g);
+  const codes = listStoreCodes();
+  expect(codes).toEqual(expect.arrayContaining(["unavailable", "nothing_reserved", "not_shipped", "expired"]));
+  expect(codes.filter((code) => !explained.includes(code))).toEqual([]);
+
+  const scripts = script + readSources(source, /^(lib\/(request|write)\.ts|pages\/store\/.*\.(ts|svelte))$/);
+  const texts = findAll(scripts, /\bt\(\s*"([^"]*\.)"/g);
+  const isTranslated = (english: string) =>
+    entries.some(({ language, key, text }) => language === "zh-CN" && key === english && /\p{Script=Han}/u.test(text));
+  expect(texts).toContain("The node is not responding.");
+  expect(texts.filter((english) => !isTranslated(english))).toEqual([]);
+});
+
 const sentenceCases: [name: string, english: string, translation: string][] = [
   ["fixed words", "needs no stock", "无需库存"],
   ["numbers in another order", "time is up, 1.5 of 3 units", "已超时，3 件中已分配 1.5 件"],

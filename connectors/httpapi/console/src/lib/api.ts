@@ -1,7 +1,7 @@
 import { findThrottledRenewal, renewIfDue } from "./account";
 import type { components, paths } from "./openapi";
 import { noteNames } from "./names";
-import { ApiError, askNode, hasStatus } from "./request";
+import { ApiError, askNode, hasStatus, readBody } from "./request";
 
 export { ApiError };
 
@@ -55,7 +55,7 @@ export async function sendRequest(address: string, init: RequestInit = {}): Prom
 }
 
 async function readAnswer(response: Response) {
-  const answer = await response.json();
+  const answer = await readBody(response);
   noteNames(answer);
   return answer;
 }

@@ -1,3 +1,4 @@
+import { errorWording, explainCode } from "./errors";
 import { t } from "./translate";
 
 const timeoutMs = 15_000;
@@ -7,6 +8,7 @@ export class ApiError extends Error {
   constructor(
     readonly status: number,
     message: string,
+    readonly code?: string,
   ) {
     super(message);
   }
@@ -23,9 +25,20 @@ export async function askNode(address: string, init: RequestInit = {}): Promise<
   });
   if (response.ok) return response;
   const isProblem = response.headers.get("Content-Type")?.includes("json");
-  const problem: { detail?: string } = isProblem ? await response.json() : {};
-  const answer = `${response.status} ${response.statusText}`;
-  throw new ApiError(response.status, problem.detail ?? t("The response was {answer}.", { answer }));
+  const problem: { code?: string; detail?: string } | null = isProblem ? await readBody(response) : null;
+  throw new ApiError(response.status, explainProblem(response, problem ?? {}), problem?.code);
+}
+
+function explainProblem({ status, statusText }: Response, { code, detail }: { code?: string; detail?: string }) {
+  if (!errorWording.isPlain()) return detail ?? t("The response was {answer}.", { answer: `${status} ${statusText}` });
+  return code ? explainCode(code) : t("The network answered with the error {status}.", { status: String(status) });
+}
+
+/** The connection may break after the headers, and a Wi-Fi's sign-in page may answer in the node's place. */
+export function readBody(response: Response) {
+  return response.json().catch(() => {
+    throw new ApiError(0, t("The node’s response could not be read."));
+  });
 }
 
 export const hasStatus = (error: unknown, ...statuses: number[]) =>

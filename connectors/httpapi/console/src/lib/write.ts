@@ -1,4 +1,5 @@
 import { ApiError, post, type Answer, type Body, type Schemas } from "./api";
+import { errorWording, explainCode } from "./errors";
 import { t } from "./translate";
 import { nameCode } from "./words";
 
@@ -49,6 +50,7 @@ export type Outcome = Answer<"/v1/events", "post">;
 export const isApplied = ({ outcome }: Outcome) => outcome === "applied" || outcome === "duplicate";
 
 export function explainOutcome({ outcome, code, detail }: Outcome): string {
+  if (errorWording.isPlain()) return explainCode(code ?? outcome);
   return t("The change was not applied: {reason}", { reason: detail ?? nameCode(code ?? outcome) });
 }
 

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { linkTo } from "$lib/address";
   import { get } from "$lib/api";
+  import { nameStaff } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { session } from "$lib/session.svelte";
   import { t } from "$lib/translate";
@@ -22,7 +23,7 @@
   function describeHelper({ state, staff }: Alert): string {
     if (state !== "acknowledged") return "";
     if (!staff) return t("Somebody is on it");
-    return staff === session.caller?.staff ? t("You are on it") : t("{staff} is on it", { staff });
+    return staff === session.caller?.staff ? t("You are on it") : t("{staff} is on it", { staff: nameStaff(staff) });
   }
 </script>
 

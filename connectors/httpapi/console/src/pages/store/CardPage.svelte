@@ -1,11 +1,16 @@
 <!-- @component What a guide may know of a customer. It keeps asking, so that it closes once they have left. -->
 <script lang="ts">
   import { allowMissing, post, type Schemas } from "$lib/api";
+  import { formatMoney } from "$lib/format";
+  import { nameLocation } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { t } from "$lib/translate";
+  import { nameCode } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Empty from "$ui/Empty.svelte";
+  import Fact from "$ui/Fact.svelte";
+  import Facts from "$ui/Facts.svelte";
   import Loaded from "$ui/Loaded.svelte";
   import Notice from "$ui/Notice.svelte";
   import Page from "$ui/Page.svelte";
@@ -35,17 +40,21 @@
     bestseller: t("Bestseller"),
   };
 
-  function describeVisit({ in_store: store, since, zone }: Schemas["GuideCard"]): string {
+  function describeVisit({ in_store: store, since }: Schemas["GuideCard"]): string {
     if (!store || !since) return t("This is one of your own customers. They are not in the store now.");
-    const time = formatMoment(since);
-    if (zone) return t("At {store} since {time}, now in the zone {zone}.", { store, time, zone });
-    return t("At {store} since {time}.", { store, time });
+    return t("At {store} since {time}.", { store: nameLocation(store), time: formatMoment(since) });
+  }
+
+  function describePrice({ amount, currency, from }: Schemas["GuidePrice"]): string {
+    const price = formatMoney(amount, currency);
+    return from ? t("From {price}", { price }) : price;
   }
 </script>
 
-{#snippet name(sku: string, reason: string)}
+{#snippet name(sku: string, reason: string, price?: Schemas["GuidePrice"])}
   <div class="name">
     <strong>{nameItem(sku)}</strong>
+    {#if price}<p class="figures">{describePrice(price)}</p>{/if}
     <p class="muted">{reasons[reason]}</p>
   </div>
 {/snippet}
@@ -60,13 +69,30 @@
           {#if card}
             <div class="with-aside">
               <div class="stack">
+                {#if card.zone || card.tier || card.recipients}
+                  <Card>
+                    <Facts>
+                      {#if card.zone}<Fact label={t("Now in the zone")}>
+                          <strong class="name">{card.zone}</strong>
+                        </Fact>{/if}
+                      {#if card.tier}<Fact label={t("Tier")}>
+                          <strong class="name">{nameCode(card.tier)}</strong>
+                        </Fact>{/if}
+                      {#each card.recipients ?? [] as { type, value }, index (index)}
+                        <Fact label={t("Reference ({type})", { type: nameCode(type) })}>
+                          <strong class="name">{value}</strong>
+                        </Fact>
+                      {/each}
+                    </Facts>
+                  </Card>
+                {/if}
                 {#if card.allows_advice}
                   <Card title={t("Recent interests")}>
                     {#if card.interests.length}
                       <ul class="divided">
-                        {#each card.interests as { sku, reason, in_stock, elsewhere } (sku)}
+                        {#each card.interests as { sku, reason, in_stock, elsewhere, price } (sku)}
                           <li class="inline spread">
-                            {@render name(sku, reason)}
+                            {@render name(sku, reason, price)}
                             {#if in_stock}
                               <Badge tone="good" text={t("In stock here")} />
                             {:else if elsewhere.length}
@@ -85,7 +111,9 @@
                   {#if card.suggestions.length}
                     <Card title={t("Recommended and in stock")}>
                       <ul class="divided">
-                        {#each card.suggestions as { sku, reason } (sku)}<li>{@render name(sku, reason)}</li>{/each}
+                        {#each card.suggestions as { sku, reason, price } (sku)}<li>
+                            {@render name(sku, reason, price)}
+                          </li>{/each}
                       </ul>
                     </Card>
                   {/if}

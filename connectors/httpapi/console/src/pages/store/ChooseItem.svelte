@@ -42,7 +42,7 @@
 <div>
   <label>
     {t("Item")}
-    <input type="search" placeholder={t("Name or SKU")} maxlength="100" required bind:value={typed} />
+    <input name="search" type="search" placeholder={t("Name or SKU")} maxlength="100" required bind:value={typed} />
   </label>
   {#if items.error}<Failure error={items.error} retry={items.refresh} />{/if}
   {#each items.value ?? [] as each (each.sku)}

@@ -1,5 +1,6 @@
 <script lang="ts">
-  import { get } from "$lib/api";
+  import { fetchLocationNames, searchLocations } from "$lib/lookups";
+  import { nameLocation } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { session } from "$lib/session.svelte";
   import { t } from "$lib/translate";
@@ -11,26 +12,27 @@
   const limit = 12;
   let typed = $state("");
 
-  async function findStores(prefix: string): Promise<string[]> {
-    const own = session.caller?.locations;
-    if (own) return own.filter((store) => store.toLowerCase().startsWith(prefix.toLowerCase())).slice(0, limit);
-    const { items } = await get("/v1/locations", { prefix, limit, consistency: "stale" });
-    return items.map((place) => place.location);
+  async function findOwnStores(text: string): Promise<string[]> {
+    const matches = (store: string) => `${store} ${nameLocation(store)}`.toLowerCase().includes(text.toLowerCase());
+    return session.caller?.locations?.filter(matches).slice(0, limit) ?? searchLocations(text, limit);
   }
 
-  const stores = new Poll(() => findStores(typed.trim()), { everyMs: 0 });
+  const stores = new Poll(() => findOwnStores(typed.trim()), { everyMs: 0 });
+  $effect(() => fetchLocationNames(stores.value ?? []));
 </script>
 
 <Card title={t("Choose your store")} about={t("This device remembers your choice.")}>
   <label class="padded">
-    {t("Name starts with")}
+    {t("Store name or id")}
     <input type="search" bind:value={typed} />
   </label>
   <Loaded from={stores}>
     {#snippet children(found)}
       {#if found.length}
         <div class="fields padded">
-          {#each found as store (store)}<button onclick={() => chosen.choose(store)}>{store}</button>{/each}
+          {#each found as store (store)}<button onclick={() => chosen.choose(store)}>
+              {nameLocation(store)}
+            </button>{/each}
         </div>
       {:else}<Empty text={t("No location matches.")} />{/if}
     {/snippet}

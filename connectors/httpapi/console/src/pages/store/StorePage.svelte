@@ -2,6 +2,8 @@
   import ScanLineIcon from "@lucide/svelte/icons/scan-line";
   import Undo2Icon from "@lucide/svelte/icons/undo-2";
   import UserSearchIcon from "@lucide/svelte/icons/user-search";
+  import { fetchLocationNames } from "$lib/lookups";
+  import { nameLocation } from "$lib/names";
   import { session } from "$lib/session.svelte";
   import { t } from "$lib/translate";
   import Page from "$ui/Page.svelte";
@@ -18,10 +20,14 @@
   let task = $state<"customer" | "return" | "coupon">();
   const onclose = () => (task = undefined);
   const store = $derived(chosen.store);
+  $effect(() => fetchLocationNames(store ? [store] : []));
 </script>
 
 <Touch>
-  <Page title={t("Store")} about={store ? t("Today’s work at {store}, the most urgent first.", { store }) : undefined}>
+  <Page
+    title={t("Store")}
+    about={store ? t("Today’s work at {store}, the most urgent first.", { store: nameLocation(store) }) : undefined}
+  >
     {#snippet actions()}
       {#if store && chosen.hasChoice}<button onclick={() => chosen.choose("")}>{t("Change store")}</button>{/if}
     {/snippet}

@@ -1,5 +1,6 @@
 import type { Schemas } from "$lib/api";
 import { formatNumber } from "$lib/format";
+import { nameLocation } from "$lib/names";
 import { nameProduct } from "$lib/products";
 import { locale, t } from "$lib/translate";
 
@@ -27,11 +28,11 @@ const list = new Intl.ListFormat(locale, { type: "conjunction" });
 
 export function formatPlaces(places: Schemas["GuidePlace"][]): string {
   return list.format(
-    places.map(({ location, distance_m }) =>
-      distance_m
-        ? t("{place} ({distance} km)", { place: location, distance: formatNumber(Math.ceil(distance_m / 100) / 10) })
-        : location,
-    ),
+    places.map(({ location, distance_m }) => {
+      const place = nameLocation(location);
+      if (!distance_m) return place;
+      return t("{place} ({distance} km)", { place, distance: formatNumber(Math.ceil(distance_m / 100) / 10) });
+    }),
   );
 }
 
