@@ -10,7 +10,7 @@ import (
 // This file helps an author who writes a condition as in SQL or Python, with "and", "or", "not" or "=".
 // The advice is only a fault's detail, which is never stored.
 
-const operatorAdvice = `write && for "and", || for "or", ! for "not" and == for "="`
+const operatorAdvice = "write && for 'and', || for 'or', ! for 'not' and == for '='"
 
 // conditionToken matches a comment, a string, a name, a run of spaces, an operator, or any other character.
 var conditionToken = regexp.MustCompile(`(?s)//[^\n]*` +

@@ -38,7 +38,7 @@ func TestSuggestCondition(t *testing.T) {
 }
 
 func TestAdviceIsOnlyInDetail(t *testing.T) {
-	const advice = `: write && for "and", || for "or", ! for "not" and == for "="`
+	const advice = ": write && for 'and', || for 'or', ! for 'not' and == for '='"
 	for when, want := range map[string]struct{ stored, detail string }{
 		"customer.visits = 1":       {"syntax at 1:17", advice + ", as in: customer.visits == 1"},
 		"not(customer.visits > 1)":  {"function at 1:4", advice + ", as in: !(customer.visits > 1)"},
