@@ -118,10 +118,21 @@ func TestConditionFaults(t *testing.T) {
 		`"rule","when":"true","purpose":"marketing"`:          "^422",
 		`"rule","when":"stock.here > 0"`:                      "'fault':'name",
 		`"rule","when":"trigger.bought && customer.in_store"`: "'depends_on':.'trigger.bought','customer.in_store'",
+		`"item","when":"stock.here = 0"`:                      "as in: stock.here == 0','suggestion':'stock.here == 0'",
 		`"item","when":"stock.here > 0"`:                      "^200 {}",
 	} {
 		s.ask("POST condition-checks", `{"use":`+body+`}`, want, "!audience")
 	}
+}
+
+func TestConditionTermsFollowThePolicies(t *testing.T) {
+	s := openMarketedShop(t, 1, 4)
+	s.SendEvent("policy.published", "'name':'traits','traits':{'enabled':true,'declared':[{'trait':'pet','values':['cat']}]}")
+	s.ask("GET condition-terms", "",
+		"'customer.traits','kind':'texts','values':.'pet:cat'.}",
+		"'customer.tier','kind':'text','values':.'"+policy.Default(policy.NameValue).Value.Tiers[0].Tier+"',",
+		"'trigger.location','kind':'text','open':true,'list':'locations'}",
+		"'customer.visits','kind':'number'}")
 }
 
 // addShoppers adds those with the numbers from up to until. Every second has a favourite, and a card in place of a cookie.
