@@ -1,7 +1,8 @@
 <script lang="ts">
   import DownloadIcon from "@lucide/svelte/icons/download";
   import { SvelteMap } from "svelte/reactivity";
-  import { allowMissing, get } from "$lib/api";
+  import { get } from "$lib/api";
+  import { nameLocation } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
   import { session } from "$lib/session.svelte";
@@ -18,13 +19,13 @@
   import ProposalSelection from "./ProposalSelection.svelte";
   import QuantityDialog from "./QuantityDialog.svelte";
   import Worklist from "./Worklist.svelte";
-  import { type Changeable, exportProposals, headOffice, type Proposal } from "./proposals";
+  import { exportProposals } from "./proposalExport";
+  import { type Changeable, headOffice, type Proposal } from "./proposals";
+  import { readWorklist } from "./worklist";
 
   const place = $derived(route.filter<string>("location")[0] ?? session.caller?.locations?.[0] ?? headOffice);
   const seesWorklists = session.allows("/v1/worklists/{location}");
-  const worklist = new Poll(async (consistency) =>
-    seesWorklists ? get("/v1/worklists/{location}", { location: place, consistency }).catch(allowMissing) : null,
-  );
+  const worklist = new Poll(async (consistency) => (seesWorklists ? readWorklist(place, consistency) : null));
 
   const filters = $derived({
     prefix: route.query.prefix,
@@ -51,7 +52,7 @@
       title={t("Worklist")}
       about={place === headOffice
         ? t("Today’s price proposals for head office. Choose a location to see its worklist.")
-        : t("Today’s proposals for {place}, ranked by the amount at stake.", { place })}
+        : t("Today’s proposals for {place}, ranked by the amount at stake.", { place: nameLocation(place) })}
     >
       <Loaded from={worklist}>
         {#snippet children(list)}{#if list}<Worklist {list} onanswer={refreshBoth} {onchoose} />{:else}<Empty

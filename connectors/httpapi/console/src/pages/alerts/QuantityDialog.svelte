@@ -1,6 +1,7 @@
 <script lang="ts">
   import { get } from "$lib/api";
   import { formatQuantity, sumBy } from "$lib/format";
+  import { nameLocation } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
@@ -24,7 +25,7 @@
   });
   const proposed = $derived.by(() => {
     const pools = others.value?.items.filter((each) => identify(each) === identify(proposal)) ?? [];
-    return pools.length > 1 ? sumBy(pools, (each) => each.quantity) : proposal.quantity;
+    return pools.length > 1 ? sumBy(pools, (each) => each.task_quantity) : proposal.quantity;
   });
   let units = $derived((proposal.accepted ?? proposed) / scale);
 
@@ -56,7 +57,7 @@
         </p>
         <p class="muted">
           {t("The proposed quantity for {place} is {quantity}. Enter the total for all stock pools at that location.", {
-            place: proposal.location,
+            place: nameLocation(proposal.location),
             quantity: formatQuantity(proposed, proposal.decimals),
           })}
         </p>

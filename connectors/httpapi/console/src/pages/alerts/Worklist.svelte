@@ -1,6 +1,5 @@
 <script lang="ts">
-  import type { Schemas } from "$lib/api";
-  import { formatMoney, formatQuantity } from "$lib/format";
+  import { formatMoney } from "$lib/format";
   import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Cell from "$ui/Cell.svelte";
@@ -9,10 +8,10 @@
   import Ref from "$ui/Ref.svelte";
   import Table from "$ui/Table.svelte";
   import AnswerProposal from "./AnswerProposal.svelte";
-  import QuantityButton from "./QuantityButton.svelte";
-  import type { Changeable } from "./proposals";
+  import { type Changeable, isPriceChange } from "./proposals";
+  import { identifyLine, type Worklist } from "./worklist";
+  import WorklistLine from "./WorklistLine.svelte";
 
-  type Worklist = Schemas["Worklist"];
   interface Props {
     list: Worklist;
     onanswer: () => Promise<unknown>;
@@ -38,12 +37,6 @@
     if (!unpriced) return formatAmount(stake);
     return Number(stake) ? t("At least {amount}", { amount: formatAmount(stake) }) : t("Unknown");
   }
-
-  const confidences: Record<string, string> = {
-    low: t("low confidence"),
-    medium: t("medium confidence"),
-    high: t("high confidence"),
-  };
 </script>
 
 <Facts>
@@ -77,21 +70,18 @@
     {const subject = $derived({ ...item, location: list.location })}
     <Cell label={t("To do")} wide>
       <strong>{nameCode(item.kind)}</strong>
-      {#if item.from}<span class="muted">{t("from {place}", { place: item.from })}</span>{/if}
+      {#if !isPriceChange(item)}
+        <div class="inline">
+          {#if item.from}<Ref kind="place" id={item.from} /> →{/if}
+          <Ref kind="place" id={list.location} />
+        </div>
+      {/if}
     </Cell>
     <Cell label={t("Goods")} wide>
-      {#each item.lines as line, index (index)}<p>
-          {formatQuantity(line.quantity, line.decimals)} ×
-          {#if line.sku}<Ref kind="item" id={line.sku} />{:else}“{line.query}”{/if}
-          {#if Number(line.suggested)}
-            {t("from {price} to {suggested}", {
-              price: formatMoney(line.price, line.currency),
-              suggested: formatMoney(line.suggested, line.currency),
-            })}
-          {/if}
-          {#if line.confidence}<small>· {confidences[line.confidence]}</small>{/if}
-          <QuantityButton proposal={{ ...subject, ...line }} {onchoose} />
-        </p>{/each}
+      {#each item.lines as each, index (index)}
+        {const line = $derived({ ...subject, ...each })}
+        <WorklistLine {line} listed={list.listed.get(identifyLine(line))} {onchoose} />
+      {/each}
     </Cell>
     <Cell label={t("At stake")} numeric value={describeStake(item)} />
     <Cell label={t("Cost")} numeric value={Number(item.spend) ? formatAmount(item.spend) : ""} />

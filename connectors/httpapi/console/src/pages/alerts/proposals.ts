@@ -1,12 +1,12 @@
 import { get, toError, type ItemOf } from "$lib/api";
-import { saveCsv } from "$lib/csv";
-import { formatSentence } from "$lib/format";
-import { nameProduct } from "$lib/products";
+import { formatRounded, formatSentence } from "$lib/format";
 import { session } from "$lib/session.svelte";
 import { t } from "$lib/translate";
+import { nameCode } from "$lib/words";
 import { isApplied, sendEvents, type Event, type Outcome } from "$lib/write";
 
 export type Proposal = ItemOf<"/v1/proposals">;
+export type Stock = NonNullable<Proposal["stock"]>;
 export type Verdict = "accepted" | "declined";
 type Answered = Extract<Event, { type: "proposal.answered" }>;
 
@@ -27,6 +27,25 @@ export const mayAccept = ({ location }: Subject) => session.hasPlace(location ||
 
 export const mayChangeQuantity = (subject: Subject) =>
   Boolean(subject.sku) && ["transfer", "replenish", "add", "deepen"].includes(subject.kind) && mayAccept(subject);
+
+export const isPriceChange = ({ kind }: { kind: string }) => kind === "price_up" || kind === "price_down";
+
+export const formatRate = (stock: Stock, decimals: number) =>
+  formatRounded(Number(stock.sold_per_day) / 10 ** decimals);
+
+const defaultPool = "store";
+
+/** Is empty if only the default pool is concerned, as in most shops. */
+export function describePools({ pool, from_pool: from }: Pick<Proposal, "pool" | "from_pool">): string {
+  if ([pool, from].every((each) => !each || each === defaultPool)) return "";
+  return from ? t("from pool {from} to pool {pool}", { from, pool }) : t("pool {pool}", { pool });
+}
+
+/** Says where a price should change. Is empty for a product's general price. */
+export function describePriceScope({ channels, campaign }: Pick<Proposal, "channels" | "campaign">): string {
+  const names = channels.map(nameCode);
+  return (campaign ? [...names, t("campaign {campaign}", { campaign })] : names).join(", ");
+}
 
 export function buildAnswer({ location, kind, from, sku, query }: Subject, outcome: Verdict): Answered {
   return {
@@ -70,40 +89,10 @@ export async function answerAll(subjects: Subject[], outcome: Verdict): Promise<
   return faults;
 }
 
-type Filters = NonNullable<Parameters<typeof get<"/v1/proposals">>[1]>;
+export type Filters = NonNullable<Parameters<typeof get<"/v1/proposals">>[1]>;
 
-/** The columns are for programs, so they are not translated. Quantities are in whole units, such as kilograms. */
-function listRows(proposals: Proposal[]) {
-  const changed = new Set<string>();
-  return proposals.map((proposal) => {
-    const { quantity, answer, decimals } = proposal;
-    let accepted = answer?.proposed || undefined;
-    if (answer?.quantity) {
-      // It is for all pools together, and must not be ordered once for each.
-      accepted = changed.has(identify(proposal)) ? 0 : answer.quantity;
-      changed.add(identify(proposal));
-    }
-    return {
-      kind: proposal.kind,
-      sku: proposal.sku,
-      name: nameProduct(proposal.sku),
-      query: proposal.query,
-      location: proposal.location,
-      pool: proposal.pool,
-      from: proposal.from,
-      state: proposal.state,
-      proposed_quantity: quantity ? quantity / 10 ** decimals : "",
-      accepted_quantity: accepted === undefined ? "" : accepted / 10 ** decimals,
-      stake: proposal.stake,
-      currency: proposal.currency,
-      confidence: proposal.confidence,
-      because: proposal.because,
-    };
-  });
-}
-
-/** Saves all proposals that match, from all pages, and says how many they were. */
-export async function exportProposals(filters: Filters): Promise<string> {
+/** Reads all pages. */
+export async function listProposals(filters: Filters): Promise<Proposal[]> {
   const proposals: Proposal[] = [];
   let after: string | undefined;
   do {
@@ -111,8 +100,5 @@ export async function exportProposals(filters: Filters): Promise<string> {
     proposals.push(...page.items);
     after = page.next;
   } while (after);
-  const rows = listRows(proposals);
-  if (!rows[0]) throw new Error(t("No proposal matches, so there is nothing to export."));
-  saveCsv("proposals", [Object.keys(rows[0]), ...rows.map((row) => Object.values(row))]);
-  return t("{count, plural, one {# proposal was} other {# proposals were}} exported.", { count: rows.length });
+  return proposals;
 }
