@@ -40,6 +40,11 @@ async function fillIn(page: Page, fields: Record<string, string>) {
     await findDialog(page).getByLabel(label, { exact: true }).fill(text);
 }
 
+async function writeExpression(page: Page, text: string) {
+  await clickButton(findDialog(page), "Edit as expression");
+  await fillIn(page, { Expression: text });
+}
+
 async function submit(page: Page, button = "Save") {
   await clickButton(findDialog(page), button);
   await expect(page.getByRole("dialog")).toHaveCount(0);
@@ -59,6 +64,7 @@ async function removeEntry(page: Page, name: string) {
 
 test("a marketer runs a campaign, and reads its revenue", async ({ page, rig }) => {
   const { url } = await rig.startCluster(1);
+  await sendEvent(url, { type: "location", location: "harbour", kind: "store" });
   await signIn(page, url, "marketer");
   await expectTitle(page, "Campaigns");
   await expect(findMenu(page).getByRole("link")).toHaveText([
@@ -76,7 +82,9 @@ test("a marketer runs a campaign, and reads its revenue", async ({ page, rig }) 
   await fillIn(page, { Ends: "2020-04-01T08:00" });
   await expectRefusal(page, "must be in the future");
   await fillIn(page, { Ends: "2090-04-01T08:00" });
+  await expect(findDialog(page).getByRole("status")).toContainText("Unknown location: “hill”.");
   await submit(page);
+  await expect(page.getByRole("status")).toContainText("Saved “spring”. Unknown location: “hill”.");
   await expect(findRow(page, "spring")).toContainText(markup);
   await clickLink(page, "spring");
   await expect(page.getByRole("main")).toContainText("policy enable credit");
@@ -125,7 +133,10 @@ test("a marketer runs a campaign, and reads its revenue", async ({ page, rig }) 
   await expect(findMenu(page)).not.toContainText("Offer results");
   const summer = { "Id, as in links and ads": "summer", Name: "Sumer", Ends: "2090-04-01T08:00" };
   await clickButton(page, "New campaign");
-  await fillIn(page, summer);
+  await fillIn(page, { ...summer, Locations: "Harbour, harbour, harb" });
+  await expect(findDialog(page).getByRole("status")).toContainText("2 unknown locations: “Harbour”, “harb”.");
+  await fillIn(page, { Locations: "harbour" });
+  await expect(findDialog(page).getByRole("status")).toBeEmpty();
   await page.route("**/v1/events", (route) => route.fetch().then(() => route.abort()), { times: 1 });
   await expectRefusal(page, "is not responding");
   await fillIn(page, { Name: "Summer" });
@@ -146,11 +157,12 @@ test("a marketer writes a segment and a rule, and reads the lift", async ({ page
 
   await openSection(page, "Segments");
   await clickButton(page, "New segment");
-  await fillIn(page, { "Name (a–z, 0–9, - and _)": "buyers", Condition: "customer.age > 1" });
+  await fillIn(page, { "Name (a–z, 0–9, - and _)": "buyers" });
+  await writeExpression(page, "customer.age > 1");
   await expect(dialog).toContainText("There is no such variable here");
   await expectRefusal(page, "customer.age");
   await checkView(page);
-  await fillIn(page, { Condition: "" });
+  await fillIn(page, { Expression: "" });
   await expect(dialog.getByRole("alert")).toBeHidden();
   await dialog.getByLabel("Add a variable").selectOption({ label: "customer.purchases" });
   await expect(dialog).toContainText(/Matches 30 of 120 customers.*lack of consent: 10/s);
@@ -168,10 +180,11 @@ test("a marketer writes a segment and a rule, and reads the lift", async ({ page
   await checkView(page);
   await openSection(page, "Action rules");
   await clickButton(page, "New rule");
-  await fillIn(page, { Name: "thanks", Action: "thank", Message: markup, Condition: "trigger.quantity > 1" });
+  await fillIn(page, { Name: "thanks", Action: "thank", Message: markup });
+  await writeExpression(page, "trigger.quantity > 1");
   await dialog.getByLabel("Triggers").selectOption("sale.completed");
   await expect(dialog).toContainText("known only when the trigger fires: trigger.quantity");
-  await fillIn(page, { Condition: "customer.purchases == 0" });
+  await fillIn(page, { Expression: "customer.purchases == 0" });
   await expect(dialog).toContainText("Matches 80 of 120 customers");
   await submit(page);
   await expect(findRow(page, "thanks")).toContainText(markup);
@@ -267,7 +280,7 @@ test("a marketer overwrites no colleague, and saves nothing twice", async ({ pag
   await openSection(page, "Segments");
 
   await clickButton(page, "Edit guests");
-  await fillIn(page, { Condition: "customer.visits > 2" });
+  await fillIn(page, { "Value to compare": "2" });
   const theirs = { segment: "guests", when: "customer.visits > 3", purpose: "marketing" };
   await declare(theirs);
   await expectRefusal(page, theirs.when);
@@ -281,7 +294,8 @@ test("a marketer overwrites no colleague, and saves nothing twice", async ({ pag
   });
 
   await clickButton(page, "New segment");
-  await fillIn(page, { "Name (a–z, 0–9, - and _)": "guests", Condition: "true" });
+  await fillIn(page, { "Name (a–z, 0–9, - and _)": "guests" });
+  await writeExpression(page, "true");
   await expectRefusal(page, "already exists");
   await fillIn(page, { "Name (a–z, 0–9, - and _)": "readers" });
   await page.route("**/v1/policies", (route) => route.fetch().then(() => route.abort()), { times: 1 });

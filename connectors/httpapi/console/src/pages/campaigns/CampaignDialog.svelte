@@ -7,6 +7,8 @@
   import Field from "../marketing/Field.svelte";
   import { localTime, names } from "../marketing/notations";
   import type { Campaign } from "./campaigns";
+  import { describeUnknown, LocationCheck } from "./locations";
+  import UnknownLocations from "./UnknownLocations.svelte";
 
   interface Props {
     edit: Edit<Campaign>;
@@ -16,10 +18,20 @@
   }
   let { edit, answer, onclose }: Props = $props();
   const draft = $derived(edit.draft);
+  const check = new LocationCheck();
+
+  /** The campaign is saved by now, so a failed check must not look like a failed write. */
+  function warn() {
+    return check.listUnknown(draft.locations).then(
+      (unknown) => (unknown.length ? describeUnknown(unknown) : ""),
+      () => t("The locations could not be checked."),
+    );
+  }
 </script>
 
 <EditDialog
   {edit}
+  {warn}
   {onclose}
   title={t("New campaign")}
   consequence={t("The campaign’s coupons can no longer be redeemed. Its revenue stays in the reports.")}
@@ -47,6 +59,7 @@
   <small>
     {t("Separate ids with commas. If these fields are empty, the campaign applies to all brands, everywhere.")}
   </small>
+  <UnknownLocations ids={draft.locations} {check} />
   <Checkbox label={t("Grant coupons")} bind:checked={draft.coupons} />
   {#if draft.coupons}
     <SwitchedOff {answer} />

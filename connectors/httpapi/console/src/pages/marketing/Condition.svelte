@@ -1,10 +1,15 @@
-<!-- @component The field of a condition. While somebody types, it says what is wrong or how many customers match. -->
+<!--
+@component A condition, in the builder or as an expression. While somebody edits, it says what is wrong or how many
+customers match. Only an edit changes the text: opening it or switching views does not.
+-->
 <script lang="ts">
-  import { getAbortSignal } from "svelte";
+  import { getAbortSignal, untrack } from "svelte";
   import { post, type Schemas } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
   import { findTranslation, t } from "$lib/translate";
   import Failure from "$ui/Failure.svelte";
+  import { type Comparisons, createComparison, formatCondition, parseCondition, type Variable } from "./comparisons";
+  import ConditionBuilder from "./ConditionBuilder.svelte";
   import Verdict from "./Verdict.svelte";
 
   type Draft = Schemas["ConditionDraft"];
@@ -12,12 +17,19 @@
     label: string;
     value: string;
     use: Draft["use"];
-    terms?: Schemas["ConditionTerms"];
+    variables: Variable[];
     consent?: Pick<Draft, "purpose" | "medium" | "brand">;
   }
-  let { label, value = $bindable(), use, terms, consent }: Props = $props();
+  let { label, value = $bindable(), use, variables, consent }: Props = $props();
   const id = $props.id();
-  let field: HTMLTextAreaElement;
+  let root: HTMLElement;
+  let field = $state<HTMLTextAreaElement>();
+
+  const parsed = $derived(parseCondition(value, variables));
+  /** What the builder shows, including unfinished rows. It is undefined in the expression view. */
+  let built = $state.raw(untrack(() => parsed && keepOneRow(parsed)));
+  // The builder's text fails to parse only while a number is missing or not whole.
+  const isUnfinished = $derived(built && (!parsed || built.rows.some((row) => !row.field)));
 
   const typingPauseMs = 300;
   const question = $derived({ body: { use, when: value, ...consent }, superseded: getAbortSignal() });
@@ -31,11 +43,37 @@
     return post("/v1/condition-checks", { body });
   }
 
-  function writeExample({ name, kind }: Schemas["ConditionVariable"]): string {
+  /** A segment needs a condition. */
+  function keepOneRow(comparisons: Comparisons): Comparisons {
+    return use === "segment" && !comparisons.rows.length ? { ...comparisons, rows: [createComparison()] } : comparisons;
+  }
+
+  /** The event lets the form drop a fault that was about the old text, also if a button has changed the text. */
+  function replaceText(text: string) {
+    value = text;
+    root.dispatchEvent(new Event("input", { bubbles: true }));
+  }
+
+  function changeBuilt(comparisons: Comparisons) {
+    built = keepOneRow(comparisons);
+    replaceText(formatCondition(built, variables));
+  }
+
+  function switchView() {
+    built = built ? undefined : parsed && keepOneRow(parsed);
+  }
+
+  function applySuggestion(suggestion: string) {
+    replaceText(suggestion);
+    field?.focus();
+  }
+
+  function writeExample({ name, kind }: Variable): string {
     return { number: `${name} > 0`, text: `${name} == ""`, texts: `"" in ${name}`, flag: name }[kind];
   }
 
   function appendChosen({ currentTarget: select }: { currentTarget: HTMLSelectElement }) {
+    if (!field) return;
     const example = select.value;
     const needsAnd = !/(^|[&|(!])\s*$/.test(value);
     const before = needsAnd ? `${value.trimEnd()} && ` : value;
@@ -47,32 +85,49 @@
   }
 </script>
 
-<div class="condition">
+<section class="condition" aria-labelledby="{id}-label" bind:this={root}>
   <div class="inline spread">
-    <label for={id}>{label}</label>
-    <select aria-label={t("Add a variable")} onchange={appendChosen}>
-      <option value="">{t("Add a variable")}</option>
-      {#each terms?.variables[use] ?? [] as variable (variable.name)}
-        <option value={writeExample(variable)}>{variable.name} {findTranslation(`code:${variable.name}`)}</option>
-      {/each}
-    </select>
+    <span id="{id}-label" class="label">{label}</span>
+    <button type="button" class="quiet" disabled={!built && !parsed} onclick={switchView}>
+      {built ? t("Edit as expression") : t("Edit in the builder")}
+    </button>
   </div>
-  <textarea
-    {id}
-    rows="2"
-    spellcheck="false"
-    autocapitalize="off"
-    required={use === "segment"}
-    aria-invalid={Boolean(check.value?.fault)}
-    aria-describedby="{id}-verdict"
-    bind:this={field}
-    bind:value></textarea>
+  {#if built}
+    <ConditionBuilder comparisons={built} {variables} onchange={changeBuilt} />
+  {:else}
+    <textarea
+      rows="2"
+      spellcheck="false"
+      autocapitalize="off"
+      required={use === "segment"}
+      aria-label={t("Expression")}
+      aria-invalid={Boolean(check.value?.fault)}
+      aria-describedby="{id}-verdict"
+      bind:this={field}
+      bind:value></textarea>
+    <div class="tools">
+      <select aria-label={t("Add a variable")} onchange={appendChosen}>
+        <option value="">{t("Add a variable")}</option>
+        {#each variables as variable (variable.name)}
+          <option value={writeExample(variable)}>{variable.name} {findTranslation(`code:${variable.name}`)}</option>
+        {/each}
+      </select>
+      <small>
+        {#if !parsed && check.value && !check.value.fault}
+          {t("The builder can’t show this condition. It shows simple comparisons of which all or any must apply.")}
+        {:else}
+          {t("Compare with ==, !=, < or >, and put texts in quotes. Join with && for “and”, or || for “or”.")}
+        {/if}
+      </small>
+    </div>
+  {/if}
   <div id="{id}-verdict" class={{ counted: use !== "item" }} aria-live="polite">
-    {#if check.error}<Failure error={check.error} retry={check.refresh} />
-    {:else if check.value}<Verdict check={check.value} isRule={use === "rule"} />
+    {#if isUnfinished}<small>{t("Each comparison needs a field and a value. Numbers must be whole.")}</small>
+    {:else if check.error}<Failure error={check.error} retry={check.refresh} />
+    {:else if check.value}<Verdict check={check.value} isRule={use === "rule"} onaccept={applySuggestion} />
     {:else}<small>{t("Checking…")}</small>{/if}
   </div>
-</div>
+</section>
 
 <style>
   .condition {
@@ -80,11 +135,19 @@
     grid-template-columns: minmax(0, 1fr);
     gap: 6px;
   }
-  .inline {
-    align-items: end;
+  .label {
+    color: var(--muted);
+    font-size: var(--text-small);
+    font-weight: 500;
   }
-  select {
-    width: 170px;
+  button.quiet:enabled {
+    color: var(--accent);
+  }
+  .tools {
+    display: grid;
+    grid-template-columns: 150px minmax(0, 1fr);
+    align-items: start;
+    gap: 8px;
   }
   textarea {
     font-family: ui-monospace, monospace;

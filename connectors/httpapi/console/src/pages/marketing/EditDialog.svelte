@@ -12,17 +12,20 @@
     title: string;
     /** What removing the entry does. */
     consequence: string;
+    /** Returns a sentence to add to the confirmation, for one who saves before the form's own warning appears. */
+    warn?: () => Promise<string>;
     onclose: () => void;
     children: Snippet;
   }
-  let { edit, title, consequence, onclose, children }: Props = $props();
+  let { edit, title, consequence, warn, onclose, children }: Props = $props();
   let isRemoving = $state(false);
 
   async function saveEntry() {
     const { name } = edit;
     await edit.save();
+    const warning = (await warn?.()) ?? "";
     onclose();
-    return t("Saved “{name}”.", { name });
+    return `${t("Saved “{name}”.", { name })} ${warning}`.trim();
   }
 
   async function removeEntry() {

@@ -3,7 +3,7 @@
   import { Poll } from "$lib/poll.svelte";
   import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
-  import Failure from "$ui/Failure.svelte";
+  import Loaded from "$ui/Loaded.svelte";
   import Choice from "./Choice.svelte";
   import Choices from "./Choices.svelte";
   import Condition from "./Condition.svelte";
@@ -38,7 +38,6 @@
   title={t("New rule")}
   consequence={t("The rule makes no further offers. Existing offers stay valid.")}
 >
-  {#if vocabulary.error}<Failure error={vocabulary.error} retry={vocabulary.refresh} />{/if}
   <div class="fields">
     {#if edit.isNew}<label>
         {t("Name")}
@@ -50,7 +49,11 @@
     </label>
   </div>
   <Choices label={t("Triggers")} codes={terms?.triggers} bind:value={draft.on} />
-  <Condition label={t("Condition")} use="rule" {terms} bind:value={draft.when} />
+  <Loaded from={vocabulary}>
+    {#snippet children({ variables })}
+      <Condition label={t("Condition")} use="rule" variables={variables.rule ?? []} bind:value={draft.when} />
+    {/snippet}
+  </Loaded>
   <label>
     {t("Message")}
     <input bind:value={draft.say} />
@@ -64,7 +67,8 @@
     />
     <Field label={t("Valid for, in hours")} notation={hours} required max={7 * 24} bind:value={draft.valid_us} />
   </div>
-  <details>
+  <!-- The browser can't point at an invalid field while that is folded away. -->
+  <details oninvalidcapture={(event) => (event.currentTarget.open = true)}>
     <summary>{t("Items, timing and priority")}</summary>
     <div class="stack">
       <div class="fields">
@@ -78,10 +82,10 @@
         <Field label={nameDelay(draft)} notation={hours} max={400 * 24} bind:value={draft.after_us} />
         <Field label={t("Repeat after, in hours")} notation={hours} max={31 * 24} bind:value={draft.again_us} />
       </div>
-      {#if draft.about || draft.suits}<Condition
+      {#if terms && (draft.about || draft.suits)}<Condition
           label={t("Item condition")}
           use="item"
-          {terms}
+          variables={terms.variables.item ?? []}
           bind:value={draft.suits}
         />{/if}
       <div class="fields">

@@ -2,7 +2,7 @@
   import { get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
   import { t } from "$lib/translate";
-  import Failure from "$ui/Failure.svelte";
+  import Loaded from "$ui/Loaded.svelte";
   import Checkbox from "./Checkbox.svelte";
   import Choice from "./Choice.svelte";
   import Condition from "./Condition.svelte";
@@ -28,14 +28,23 @@
   title={t("New segment")}
   consequence={t("All members leave the segment, and reports no longer show it.")}
 >
-  {#if vocabulary.error}<Failure error={vocabulary.error} retry={vocabulary.refresh} />{/if}
   {#if edit.isNew}
     <label>
       {t("Name (a–z, 0–9, - and _)")}
       <input required maxlength="40" pattern="[a-z0-9_\-]+" bind:value={draft.segment} />
     </label>
   {/if}
-  <Condition label={t("Condition")} use="segment" {terms} {consent} bind:value={draft.when} />
+  <Loaded from={vocabulary}>
+    {#snippet children({ variables })}
+      <Condition
+        label={t("Condition")}
+        use="segment"
+        variables={variables.segment ?? []}
+        {consent}
+        bind:value={draft.when}
+      />
+    {/snippet}
+  </Loaded>
   <div class="fields">
     <Choice
       label={t("Required consent")}

@@ -5,7 +5,12 @@
   import { t, translateSentence } from "$lib/translate";
   import Notice from "$ui/Notice.svelte";
 
-  let { check, isRule }: { check: Schemas["ConditionCheck"]; isRule: boolean } = $props();
+  interface Props {
+    check: Schemas["ConditionCheck"];
+    isRule: boolean;
+    onaccept: (suggestion: string) => void;
+  }
+  let { check, isRule, onaccept }: Props = $props();
   const faults: Record<string, string> = {
     syntax: t("The condition is incomplete or mistyped"),
     name: t("There is no such variable here"),
@@ -22,7 +27,13 @@
   }
 </script>
 
-{#if check.fault}
+{#if check.suggestion}
+  {const suggestion = $derived(check.suggestion)}
+  <Notice tone="warn" title={t("Write && for “and”, || for “or”, ! for “not” and == for “=”")}>
+    <code>{suggestion}</code>
+    <button type="button" onclick={() => onaccept(suggestion)}>{t("Use this correction")}</button>
+  </Notice>
+{:else if check.fault}
   {const [, code = "", line, column, detail] = $derived(/^(\w+) at (\d+):(\d+): (.*)/s.exec(check.fault) ?? [])}
   <Notice tone="warn" title={faults[code] ?? t("This condition is not allowed")}>
     <p>
@@ -60,6 +71,4 @@
       {#if isRule}{t("The rule reaches only customers who fire a trigger, subject to frequency caps.")}{/if}
     </p>
   </Notice>
-{:else}
-  <small>{t("Compare with ==, !=, < or >, and put texts in quotes. Join with && for “and”, or || for “or”.")}</small>
 {/if}
