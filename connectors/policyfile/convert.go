@@ -15,6 +15,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/lib/eventtag"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -23,7 +24,7 @@ import (
 const (
 	// maxExpandedBytes bounds the work on one text, in which aliases can multiply a few lines. Each node counts as its
 	// text plus nodeBytes.
-	maxExpandedBytes = 16 << 20
+	maxExpandedBytes = 4 << 20
 	nodeBytes        = 32
 	// maxMergeDepth stops a mapping that merges itself.
 	maxMergeDepth = 16
@@ -37,20 +38,30 @@ var (
 	stringType  = reflect.TypeFor[string]()
 
 	envelopeTypes = map[string]reflect.Type{"id": stringType, "source": stringType, "type": stringType, "time": timeType}
-	// assignedFields are set by the cluster. A policy that was read from a node has them, and they are dropped.
-	assignedFields = []string{"version", "published", event.FieldVerifiedAuthor}
 )
+
+// IsAssigned reports whether the cluster sets a top-level field. A policy that was read from a node has such fields,
+// and can be published again with them. [Read] drops them.
+func IsAssigned(field string) bool {
+	return slices.Contains([]string{"version", "published", "hold_out_periods", event.FieldVerifiedAuthor}, field)
+}
 
 // converter turns nodes into values for JSON, by the types of their fields. A value of the wrong kind is passed on for
 // the decoder to reject, unless this package can give a better message.
 type converter struct {
 	file   *File
 	budget int // what is left of maxExpandedBytes
+	// fieldTypes caches listFieldTypes, which would otherwise run for each item of a list.
+	fieldTypes map[reflect.Type]map[string]reflect.Type
 }
 
 // listFieldTypes returns the fields of a struct by their names in a document.
-func listFieldTypes(t reflect.Type) map[string]reflect.Type {
+func (c *converter) listFieldTypes(t reflect.Type) map[string]reflect.Type {
+	if types, ok := c.fieldTypes[t]; ok {
+		return types
+	}
 	types := map[string]reflect.Type{}
+	c.fieldTypes[t] = types
 	for field := range t.Fields() {
 		if name := eventtag.Name(field.Tag); name != "" && name != event.FieldVerifiedAuthor {
 			types[name] = field.Type
@@ -83,7 +94,7 @@ func (c *converter) convertValue(path string, n *yaml.Node, t reflect.Type) any 
 	case c.budget < 0 || isNull(n):
 		return nil
 	case n.Kind == yaml.MappingNode && t.Kind() == reflect.Struct:
-		return c.convertObject(path+".", n, listFieldTypes(t))
+		return c.convertObject(path+".", n, c.listFieldTypes(t))
 	case n.Kind == yaml.MappingNode:
 		return map[string]any{}
 	case n.Kind == yaml.SequenceNode && t.Kind() == reflect.Slice:
@@ -100,7 +111,8 @@ func (c *converter) convertValue(path string, n *yaml.Node, t reflect.Type) any 
 
 func (c *converter) convertList(path string, n *yaml.Node, t reflect.Type) []any {
 	items := []any{}
-	for i := 0; i < len(n.Content) && c.budget >= 0; i++ {
+	// One item too many is enough for the decoder to reject the list.
+	for i := 0; i < min(len(n.Content), wire.MaxItems+1) && c.budget >= 0; i++ {
 		itemPath := path + "[" + strconv.Itoa(i) + "]"
 		c.file.lines[itemPath] = n.Content[i].Line
 		items = append(items, c.convertValue(itemPath, n.Content[i], t))
@@ -118,7 +130,7 @@ func (c *converter) convertObject(prefix string, n *yaml.Node, types map[string]
 		}
 		_, isOverridden := fields[name]
 		switch {
-		case isOverridden, prefix == "" && slices.Contains(assignedFields, name):
+		case isOverridden, prefix == "" && IsAssigned(name):
 		case t != nil:
 			c.file.lines[prefix+name] = m.key.Line
 			fields[name] = c.convertValue(prefix+name, m.value, t)

@@ -54,8 +54,8 @@ func parseDuration(text string) (state.Time, error) {
 	return state.Time(total.Num().Int64()), nil
 }
 
-// formatDuration is exact, as in 1d12h.
-func formatDuration(t state.Time) string {
+// FormatDuration writes a duration exactly, as in 1d12h.
+func FormatDuration(t state.Time) string {
 	if t <= 0 {
 		return strconv.FormatInt(int64(t), 10)
 	}

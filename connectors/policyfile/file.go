@@ -55,8 +55,9 @@ func Read(text []byte) (*File, error) {
 			break
 		}
 	}
-	c := &converter{file: &File{lines: map[string]int{}}, budget: maxExpandedBytes}
-	types := listFieldTypes(reflect.TypeFor[event.PolicyPublished]())
+	c := &converter{file: &File{lines: map[string]int{}}, budget: maxExpandedBytes,
+		fieldTypes: map[reflect.Type]map[string]reflect.Type{}}
+	types := c.listFieldTypes(reflect.TypeFor[event.PolicyPublished]())
 	c.file.Fields = c.convertObject("", root, types)
 	if c.budget < 0 {
 		return nil, Fault{Message: "the policy is too large, or its aliases repeat too much"}
@@ -100,5 +101,5 @@ var manyMicroseconds = regexp.MustCompile(`\b[0-9]{7,16}\b`)
 
 func addUnits(microseconds string) string {
 	n, _ := strconv.ParseInt(microseconds, 10, 64) // 16 digits always fit
-	return formatDuration(state.Time(n))
+	return FormatDuration(state.Time(n))
 }

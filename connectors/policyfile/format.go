@@ -36,7 +36,7 @@ func formatValue(name string, v reflect.Value) *yaml.Node {
 	case v.Kind() == reflect.String:
 		return newText(v.String())
 	case v.Type() == timeType && strings.HasSuffix(name, durationSuffix):
-		return newPlain(formatDuration(state.Time(v.Int())))
+		return newPlain(FormatDuration(state.Time(v.Int())))
 	}
 	return newPlain(fmt.Sprint(v.Interface()))
 }

@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/connectors/policyfile"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators/event"
@@ -121,7 +122,7 @@ func (a *policyAPI) checkPolicy(ctx context.Context, in *backend.EventBody) (*ro
 	}
 	// A publication ignores unknown fields, so a mistyped setting would silently be zero.
 	for _, field := range in.Headers.ListUnknownFields(0) {
-		if field != "version" && field != "published" { // a policy has them as it is read from a node
+		if !policyfile.IsAssigned(field) {
 			sentence, _ := wire.ExplainUnknown(e.Type, field)
 			body.Faults = append(body.Faults, sentence)
 		}

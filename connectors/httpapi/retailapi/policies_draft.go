@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 
@@ -18,12 +19,12 @@ import (
 
 // PolicyDraft is a policy as a person edits it.
 type PolicyDraft struct {
-	Text string `json:"text" doc:"the content of a policy file, as YAML or JSON. Only its name and settings are checked"`
+	Text string `json:"text" doc:"the content of a policy file, as YAML or JSON, of at most 256 KiB. Only its name and settings are checked"`
 }
 
 type policyDraftBody struct {
 	Faults    []policyDraftFault `json:"faults" doc:"the errors in the text; empty if the policy is valid"`
-	Document  map[string]any     `json:"document,omitempty" doc:"the name and settings as a body for POST /v1/policies; absent if a value can't be parsed"`
+	Document  map[string]any     `json:"document,omitempty" doc:"the name and settings as a body for POST /v1/policies; may be absent if there are faults"`
 	Policy    json.RawMessage    `json:"policy,omitempty" doc:"the parsed document, with defaults for omitted fields"`
 	Formatted string             `json:"formatted,omitempty" doc:"the parsed document as YAML, with units in its durations"`
 
@@ -34,6 +35,9 @@ type policyDraftFault struct {
 	Line    int    `json:"line,omitempty" doc:"the line of the text, from 1; absent if no line is at fault"`
 	Message string `json:"message" doc:"what is wrong"`
 }
+
+// maxDraftBytes is four times the largest stored policy. Parsing YAML takes far more memory than decoding an event.
+const maxDraftBytes = 256 << 10
 
 // publicationFields describe one publication, and not the policy. A pasted file may have them.
 var publicationFields = []string{"id", "source", "type", "time", "author", "comment", "shadow", "expected_version"}
@@ -47,6 +51,7 @@ func (a *policyAPI) checkDraft(
 	if err != nil {
 		return nil, problem.Of("check the draft", err)
 	}
+	slices.SortStableFunc(faults, func(a, b policyfile.Fault) int { return a.Line - b.Line })
 	var messages []string
 	for _, fault := range faults {
 		messages = append(messages, fault.Message)
@@ -59,6 +64,9 @@ func (a *policyAPI) checkDraft(
 
 // readDraft returns a text's faults. It fills in the body's forms of the policy if all values can be parsed.
 func (a *policyAPI) readDraft(ctx context.Context, text string, body *policyDraftBody) ([]policyfile.Fault, error) {
+	if len(text) > maxDraftBytes {
+		return []policyfile.Fault{{Message: fmt.Sprintf("the draft has %d bytes, but the limit is %d", len(text), maxDraftBytes)}}, nil
+	}
 	file, err := policyfile.Read([]byte(text))
 	if fault, ok := errors.AsType[policyfile.Fault](err); ok {
 		return []policyfile.Fault{fault}, nil
@@ -97,11 +105,16 @@ func (a *policyAPI) readDraft(ctx context.Context, text string, body *policyDraf
 	for _, message := range a.findFaults(p) {
 		faults = append(faults, file.Locate(message))
 	}
-	formatted, err := policyfile.Format(p)
+	parsed, err := wire.MarshalJSON(p)
 	if err != nil {
 		return nil, err
 	}
-	body.Document, body.Formatted = file.Fields, string(formatted)
-	body.Policy, err = wire.MarshalJSON(p)
+	// A short list of empty items would otherwise get a huge response, in which each item has all its fields.
+	const maxGrowth, defaultsBytes = 4, 8 << 10
+	if len(faults) > 0 && len(parsed) > maxGrowth*len(text)+defaultsBytes {
+		return faults, nil
+	}
+	formatted, err := policyfile.Format(p)
+	body.Document, body.Policy, body.Formatted = file.Fields, parsed, string(formatted)
 	return faults, err
 }
