@@ -37,11 +37,11 @@ func TestAuthorIsWhoHasSignedIn(t *testing.T) {
 		{"all", interventions, hold, "'status':4.*author|author.*'status':4", "unpaid"},
 		{ann, interventions, hold, "'author':'ann'", "bob"},
 		{bob, interventions, hold, "'author':'ann'", "bob"}, // a repeat
-		{bob, interventions, "'action':'release','reason':'paid','author':'eve'", "'author':'eve'", "bob"},
+		{bob, interventions, "'action':'release','reason':'paid','author':'eve'", "'author':'eve'", "'author':'bob'"},
 		{"all", "policies", scores, "'version':1", "'author':'[^']"},
 		{ann, "policies", scores + ",'id':'p','author':''", "'author':'ann'", "bob"},
 		{bob, "policies", scores + ",'id':'p'", "'author':'ann'", "bob"}, // a repeat
-		{bob, "policies", scores + ",'author':'eve'", "'author':'eve'", "bob"},
+		{bob, "policies", scores + ",'author':'eve'", "'author':'eve'", "'author':'bob'"},
 	} {
 		s.Token = step.token
 		got := s.Call(http.MethodPost, step.path, strings.ReplaceAll("{"+step.fields+"}", "'", `"`))
