@@ -32,11 +32,15 @@ async function openEditor(page: Page, policy: string) {
   await clickLink(page, "Edit");
 }
 
-/** Changes settings of the allocation policy's draft, and checks it. */
+/** Changes settings of the allocation policy's draft, and checks it. An undefined setting is removed. */
 async function editDraft(page: Page, settings: object) {
-  const field = page.getByLabel("Policy as JSON");
-  const draft = JSON.parse(await field.inputValue());
-  await field.fill(JSON.stringify({ ...draft, allocation: { ...draft.allocation, ...settings } }, null, 2));
+  const field = page.getByLabel("Policy as YAML");
+  let text = await field.inputValue();
+  for (const [name, value] of Object.entries(settings)) {
+    const line = value === undefined ? "" : `  ${name}: ${JSON.stringify(value)}\n`;
+    text = text.replace(new RegExp(`^  ${name}: .*\n`, "m"), "") + line;
+  }
+  await field.fill(text);
   await clickButton(page, "Check");
 }
 
@@ -123,7 +127,7 @@ test("two editors of a policy collide, and one rolls back", async ({ page, brows
   await test.step("a check names every fault", async () => {
     await expect(findCard(page, "Backtest")).toContainText("needs a token with the roles");
     await editDraft(page, { return_days: 99999, retrun_days: 14 });
-    await expect(page.getByRole("alert")).toContainText(/2 errors.*retrun_days.*return_days/s);
+    await expect(page.getByRole("alert")).toContainText(/2 errors.*return_days: 99999.*retrun_days/s);
     await expect(page.getByRole("button", { name: "Publish" })).toBeDisabled();
     await checkView(page);
   });

@@ -5,6 +5,7 @@
   import Card from "$ui/Card.svelte";
   import Form from "$ui/Form.svelte";
   import Notice from "$ui/Notice.svelte";
+  import VerifiedAuthor from "$ui/VerifiedAuthor.svelte";
   import Changes from "./Changes.svelte";
   import { findNewest, type Draft } from "./draft.svelte";
   import { describeVersion } from "./settings";
@@ -30,6 +31,7 @@
               : t("Version {version}", { version: entry.version })}
           </strong>
           · {describeVersion(entry)}
+          <VerifiedAuthor author={entry.verified_author} />
         </p>
       {/each}
     </Notice>

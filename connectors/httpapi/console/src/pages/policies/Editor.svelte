@@ -1,20 +1,23 @@
 <!-- @component Edits, checks, backtests and publishes a draft. A rollback is a draft that begins as an earlier version. -->
 <script lang="ts">
-  import { onMount, untrack } from "svelte";
+  import { untrack } from "svelte";
   import { linkTo } from "$lib/address";
   import { get, type Schemas } from "$lib/api";
+  import { Poll } from "$lib/poll.svelte";
   import { hasStatus } from "$lib/request";
   import { route } from "$lib/route.svelte";
-  import { t, translateSentence } from "$lib/translate";
+  import { t } from "$lib/translate";
   import { isRefusal } from "$lib/write";
   import Card from "$ui/Card.svelte";
   import Empty from "$ui/Empty.svelte";
   import Form from "$ui/Form.svelte";
+  import Loaded from "$ui/Loaded.svelte";
   import Notice from "$ui/Notice.svelte";
   import Backtest from "./Backtest.svelte";
   import Changes from "./Changes.svelte";
   import Collision from "./Collision.svelte";
   import { discardDraft, findNewest, openDraft } from "./draft.svelte";
+  import DraftText from "./DraftText.svelte";
   import type { PolicyVersion } from "./settings";
 
   interface Props {
@@ -34,8 +37,7 @@
     !isPublishing && !isAnswerLost && findNewest(policy).version > findNewest(draft.seen).version,
   );
 
-  // If this fails, the button that checks says why.
-  onMount(() => void (start && draft.checkText().catch(() => {})));
+  const opened = new Poll(() => draft.open().then(() => true), { everyMs: 0 });
 
   function closeEditor() {
     discardDraft(draft);
@@ -48,6 +50,8 @@
   }
 
   async function publishDraft() {
+    const { document } = draft;
+    if (!document) return; // the button is disabled
     // Before its upgrade a cluster overwrites whatever there is, so the console looks as late as it can.
     if (!draft.check?.takesExpectedVersion) {
       const latest = await get("/v1/policies/{name}", { name }); // unlike a refresh, this fails if the node can't tell
@@ -58,7 +62,7 @@
     if (isOutdated) return;
     isPublishing = true;
     try {
-      const version = await draft.publish();
+      const version = await draft.publish(document);
       await refresh();
       closeEditor();
       return draft.isShadow
@@ -84,28 +88,14 @@
     about={t("The draft replaces the whole policy. Nothing changes until you publish it.")}
   >
     <div class="padded">
-      <Form submit={t("Check")} run={checkDraft}>
-        <label>
-          {t("Policy as JSON")}
-          <textarea bind:value={draft.text} rows="26" spellcheck="false" autocapitalize="off"></textarea>
-        </label>
-        {#if draft.check?.faults.length}
-          {const { faults } = $derived(draft.check)}
-          <Notice
-            tone="bad"
-            title={t("{count, plural, one {The draft has # error} other {The draft has # errors}}", {
-              count: faults.length,
-            })}
-          >
-            <ul>
-              {#each faults as fault, index (index)}<li>{translateSentence(fault)}</li>{/each}
-            </ul>
-          </Notice>
-        {/if}
-        {#snippet actions()}
-          <button type="button" onclick={closeEditor}>{t("Discard the draft")}</button>
-        {/snippet}
-      </Form>
+      <Loaded from={opened}>
+        <Form submit={t("Check")} run={checkDraft}>
+          <DraftText bind:text={draft.text} faults={draft.check?.faults ?? []} />
+          {#snippet actions()}
+            <button type="button" onclick={closeEditor}>{t("Discard the draft")}</button>
+          {/snippet}
+        </Form>
+      </Loaded>
     </div>
   </Card>
   <div class="stack">
@@ -170,11 +160,6 @@
       position: sticky;
       top: 68px; /* below the header */
     }
-  }
-  textarea {
-    padding: 8px 10px;
-    font-family: ui-monospace, monospace;
-    resize: vertical;
   }
   ul {
     padding-left: 1.2em;

@@ -10,6 +10,7 @@
   import Page from "$ui/Page.svelte";
   import Ref from "$ui/Ref.svelte";
   import Time from "$ui/Time.svelte";
+  import VerifiedAuthor from "$ui/VerifiedAuthor.svelte";
   import FeaturesOff from "../cluster/FeaturesOff.svelte";
   import { policyPurposes } from "./settings";
 
@@ -32,10 +33,10 @@
             tone={policy.version ? "good" : "neutral"}
             text={policy.version ? t("Version {version}", { version: policy.version }) : t("Built-in")}
           />
-        </Cell><Cell label={t("Published")}><Time at={policy.published} /></Cell><Cell
-          label={t("By")}
-          value={policy.author}
-        />{/snippet}
+        </Cell><Cell label={t("Published")}><Time at={policy.published} /></Cell><Cell label={t("By")}>
+          {policy.author}
+          {#if policy.version}<p><VerifiedAuthor author={policy.verified_author} /></p>{/if}
+        </Cell>{/snippet}
     </List>
   </Card>
   <FeaturesOff />

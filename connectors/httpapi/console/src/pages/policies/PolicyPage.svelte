@@ -12,6 +12,7 @@
   import Loaded from "$ui/Loaded.svelte";
   import Moment from "$ui/Moment.svelte";
   import Page from "$ui/Page.svelte";
+  import VerifiedAuthor from "$ui/VerifiedAuthor.svelte";
   import Changes from "./Changes.svelte";
   import Editor from "./Editor.svelte";
   import Settings from "./Settings.svelte";
@@ -74,6 +75,7 @@
                     tone={entry.version === current.version ? "good" : "neutral"}
                   >
                     <span>{describeVersion(entry)}</span>
+                    {#if entry.version}<VerifiedAuthor author={entry.verified_author} />{/if}
                     <a href={route.linkWith({ version: String(entry.version) })}>
                       {t("Show version {version}", { version: entry.version })}
                     </a>

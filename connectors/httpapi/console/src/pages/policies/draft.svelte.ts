@@ -1,4 +1,4 @@
-import { post, toError, type Body, type Schemas } from "$lib/api";
+import { post, type Body, type Schemas } from "$lib/api";
 import { t } from "$lib/translate";
 import { writeOnce } from "$lib/write";
 import { mergeChanges } from "./merge";
@@ -9,18 +9,29 @@ type Policy = Schemas["Policy"];
 /** A shadow has a number too, and lasts only until the next publication. */
 export const findNewest = (policy: Policy): PolicyVersion => policy.shadow?.policy ?? policy.current;
 
-/** The fields that the editor sets itself, although a pasted document may have them. */
-const ownFields = ["id", "version", "published", "author", "comment", "shadow", "expected_version"];
-
-const pickSettings = (version: PolicyVersion) => ({
+const pickSettings = (version: PolicyDocument) => ({
   name: version.name,
-  [version.name]: version[version.name as keyof PolicyVersion],
+  [version.name]: version[version.name as keyof PolicyDocument],
 });
-const formatDocument = (document: unknown) => JSON.stringify(document, null, 2);
+
+/** The node reads and writes the YAML, so that a draft has the same rules as a policy file. */
+const readText = (text: string) => post("/v1/policy-drafts", { body: { text } });
+
+async function formatSettings(settings: unknown): Promise<string> {
+  // If the node can't parse a value, the JSON is the draft, and its check names the value.
+  return (await readText(JSON.stringify(settings))).formatted ?? JSON.stringify(settings, null, 2);
+}
+
+export interface Fault {
+  line?: number;
+  message: string;
+}
 
 interface Check {
   text: string;
-  faults: string[];
+  faults: Fault[];
+  /** As it is published: with only the fields of the text. */
+  written?: PolicyDocument;
   /** As the node has read it, with its defaults. */
   document?: PolicyDocument;
   takesExpectedVersion?: boolean;
@@ -42,64 +53,76 @@ export class Draft {
 
   readonly isRollback: boolean;
 
+  /** The version that the draft begins as, until the node has turned it into the text. */
+  #start?: PolicyVersion;
+
   constructor(policy: Policy, start: PolicyVersion) {
     this.isRollback = start.version !== policy.current.version;
     this.seen = $state.raw(policy);
-    this.text = formatDocument(pickSettings(start));
+    this.#start = start;
     if (this.isRollback) this.comment = t("Back to version {version}", { version: start.version });
   }
 
-  /** Also takes the whole output of `anabranch policy get -o json`. */
-  #parseText(): PolicyDocument {
-    let parsed;
-    try {
-      parsed = JSON.parse(this.text);
-    } catch (error) {
-      throw new Error(t("The draft is not valid JSON: {reason}", { reason: toError(error).message }), { cause: error });
-    }
-    const document = parsed?.current ?? parsed;
-    const { name } = this.seen.current;
-    if (document?.name !== name) throw new Error(t("The draft’s field “name” must be “{name}”.", { name }));
-    return Object.fromEntries(
-      Object.entries(document).filter(([field]) => !ownFields.includes(field)),
-    ) as PolicyDocument;
+  /** Fills in the text of a new draft. A rollback is also checked, so that its difference shows at once. */
+  async open() {
+    if (!this.#start) return;
+    const text = await formatSettings(pickSettings(this.#start));
+    const check = this.isRollback ? await this.#requestCheck(text) : undefined;
+    if (!this.#start) return; // an earlier call has finished, and the text may be edited already
+    this.#start = undefined;
+    this.text = text;
+    this.#check = check;
   }
 
-  async checkText() {
-    const { text } = this;
-    const answer = await post("/v1/policy-checks", { body: this.#parseText() as Body<"/v1/policy-checks"> });
-    this.#check = {
+  async #requestCheck(text: string): Promise<Check> {
+    const answer = await readText(text);
+    const written = answer.document as PolicyDocument | undefined;
+    const { name } = this.seen.current;
+    if (written && written.name !== name) throw new Error(t("The draft’s field “name” must be “{name}”.", { name }));
+    return {
       text,
       faults: answer.faults ?? [],
+      written,
       document: answer.policy as PolicyDocument | undefined,
       takesExpectedVersion: answer.takes_expected_version,
     };
   }
 
+  async checkText(): Promise<Check> {
+    this.#check = await this.#requestCheck(this.text);
+    return this.#check;
+  }
+
   /** The draft, if the node has found no fault in it. */
   get document(): PolicyDocument | undefined {
-    return this.check?.faults.length ? undefined : this.check && this.#parseText();
+    return this.check?.faults.length ? undefined : this.check?.written;
   }
 
   /** Takes over what others have changed since `seen`, so that publishing does not undo it. A rollback is meant to. */
   async catchUp(policy: Policy) {
-    if (!this.isRollback) this.#takeChanges(policy);
+    if (!this.isRollback) await this.#takeChanges(policy);
     this.seen = policy;
     await this.checkText();
   }
 
-  #takeChanges(policy: Policy) {
+  async #takeChanges(policy: Policy) {
+    const { text, faults, document } = await this.checkText();
+    // The text is written anew, which would drop a mistyped field. A fault without a line is about the token's rights,
+    // and the merge may be its cure.
+    if (!document || faults.some(({ line }) => line)) throw new Error(t("Correct the draft’s errors, then merge."));
     const [base, theirs] = [pickSettings(this.seen.current), pickSettings(policy.current)];
-    const { merged, clashes } = mergeChanges(base, this.#parseText(), theirs);
-    this.text = formatDocument(merged);
+    const { merged, clashes } = mergeChanges(base, pickSettings(document), theirs);
+    const mergedText = await formatSettings(merged);
+    if (this.text !== text) throw new Error(t("The draft was edited during the merge. Merge again."));
+    this.text = mergedText;
     this.clashes = [...this.clashes.filter((path) => !clashes.includes(path)), ...clashes];
   }
 
   /** Returns the number of the new version. */
-  async publish(): Promise<number> {
+  async publish(document: PolicyDocument): Promise<number> {
     const version = findNewest(this.seen).version + 1;
     const content = {
-      ...this.#parseText(),
+      ...document,
       author: this.author.trim(),
       comment: this.comment.trim(),
       shadow: this.isShadow,
