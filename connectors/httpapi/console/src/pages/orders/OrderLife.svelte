@@ -7,6 +7,7 @@
   import Card from "$ui/Card.svelte";
   import Moment from "$ui/Moment.svelte";
   import Ref from "$ui/Ref.svelte";
+  import VerifiedAuthor from "$ui/VerifiedAuthor.svelte";
   import { explainReason } from "./reasons";
 
   let { order, shown }: { order: Schemas["Order"]; shown?: string } = $props();
@@ -17,6 +18,8 @@
     text?: string;
     places?: string[];
     decision?: string;
+    /** Set if a person has intervened. */
+    intervention?: NonNullable<Schemas["Order"]["history"]>[number];
   }
 
   const steps = $derived.by(() => {
@@ -27,7 +30,8 @@
       places: decision.places.filter((place) => place.chosen).map((place) => place.location),
       decision: decision.id,
     }));
-    for (const { at, change, because, location, author, reason } of order.history ?? []) {
+    for (const entry of order.history ?? []) {
+      const { at, change, because, location, author, reason } = entry;
       const sentences = [
         author
           ? punctuateSentence(t("by {author}: {reason}", { author, reason: reason ?? "" }))
@@ -35,7 +39,13 @@
         formatSentence(because),
       ].filter(Boolean);
       const text = sentences.join(" ");
-      all.push({ at, code: change, text, places: location ? [location] : [] });
+      all.push({
+        at,
+        code: change,
+        text,
+        places: location ? [location] : [],
+        intervention: author ? entry : undefined,
+      });
     }
     // An ordinary shipment is only recorded on its lines.
     for (const { shipped_at: at } of order.lines) {
@@ -51,6 +61,7 @@
     {#each steps as step, index (index)}<Moment title={nameCode(step.code)} at={step.at} tone={chooseTone(step.code)}>
         {#if step.places?.length}<Ref kind="place" id={step.places} />{/if}
         <span>{step.text}</span>
+        {#if step.intervention}<VerifiedAuthor author={step.intervention.verified_author} />{/if}
         {#if step.decision && step.decision !== shown}<a href={route.linkWith({ decision: step.decision })}>
             {t("Explain this decision")}
           </a>{/if}

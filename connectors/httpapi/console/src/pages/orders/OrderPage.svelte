@@ -12,6 +12,7 @@
   import Loaded from "$ui/Loaded.svelte";
   import Notice from "$ui/Notice.svelte";
   import Page from "$ui/Page.svelte";
+  import VerifiedAuthor from "$ui/VerifiedAuthor.svelte";
   import Ref from "$ui/Ref.svelte";
   import Time from "$ui/Time.svelte";
   import Candidates from "./Candidates.svelte";
@@ -55,6 +56,7 @@
               reason: order.hold.reason,
             })}
           </p>
+          <VerifiedAuthor author={order.hold.verified_author} />
         </Notice>
       {/if}
       {#if explanation.value}<Verdict explanation={explanation.value} />{/if}
