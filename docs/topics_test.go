@@ -8,9 +8,8 @@ import (
 	"slices"
 	"testing"
 
-	"go.yaml.in/yaml/v4"
-
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/policyfile"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/operators"
@@ -180,10 +179,11 @@ func shape(at string, v any) (paths []string) {
 // The policies that the pages show can be published.
 func TestPolicyExample(t *testing.T) {
 	for _, b := range readManualBlocks(t, "yaml", "policy") {
-		var doc map[string]any
-		if err := yaml.Unmarshal([]byte(b.text), &doc); err != nil {
-			t.Fatalf("%s: %v", b.at, err)
+		file, err := policyfile.Read([]byte(b.text))
+		if err != nil || len(file.Invalid)+len(file.Unknown) > 0 {
+			t.Fatalf("%s: %+v, %v", b.at, file, err)
 		}
+		doc := file.Fields
 		maps.Copy(doc, map[string]any{"id": "1", "source": "test", "type": "policy.published", "time": "2026-11-20T15:00:00Z"})
 		body, err := json.Marshal(doc)
 		if err != nil {

@@ -18,7 +18,8 @@ const policiesIntro = `# Policies
 This page lists every field of every policy, with its type, its default and its meaning. A policy holds the business rules for one kind of decision.
 [Change a policy](../guides/policies.md) shows how to publish one.
 
-The defaults are those of the built-in version 0. A duration is a whole number of microseconds.
+The defaults are those of the built-in version 0. A duration is a whole number of microseconds. Policy files and the
+console also take [units](../guides/policies.md#durations-and-other-values), as in 14d.
 A document replaces the whole policy, so an omitted field never keeps its previous value.
 
 A document has the section of one policy, and these fields:

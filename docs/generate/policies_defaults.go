@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"anabranch.dev/connectors/policyfile"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/state"
 )
@@ -35,7 +36,7 @@ func describeDefault(f *wire.Field, value reflect.Value) string {
 	case len(f.Members) > 0:
 		return ""
 	case value.Type() == reflect.TypeFor[state.Time]() && !value.IsZero():
-		return fmt.Sprintf("`%s` (%s)", formatValue(f, value), formatDuration(state.Time(value.Int())))
+		return fmt.Sprintf("`%d` (%s)", value.Int(), formatDuration(state.Time(value.Int())))
 	}
 	return formatCodeWords(formatValue(f, value))
 }
@@ -64,7 +65,7 @@ func formatValue(f *wire.Field, value reflect.Value) string {
 	}
 	switch v := value.Interface().(type) {
 	case state.Time:
-		return strconv.FormatInt(int64(v), 10)
+		return policyfile.FormatDuration(v)
 	case state.Decimal:
 		return strconv.Quote(v.String())
 	case string:

@@ -7,9 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"go.yaml.in/yaml/v4"
-
 	"anabranch.dev/connectors/contract"
+	"anabranch.dev/connectors/policyfile"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -44,7 +43,7 @@ func TestPoliciesPageHasKnownRows(t *testing.T) {
 		{"## allocation", "| `order_timeout_us` | duration | `30000000` (30 seconds) | How long sourcing may take"},
 		{"## allocation", "| `shipping_per_km` | decimal | `\"0.001\"` |"},
 		{"### allocation.bid_prices", "| `margin` | decimal | The share"},
-		{"### identity.limits", "- `{type: phone, most: 5, within_us: 7776000000000}`"},
+		{"### identity.limits", "- `{type: phone, most: 5, within_us: 90d}`"},
 		{"### value.purchases", "| `expected[].repeated` | integer | | The number of days"},
 		{"## stock", omittedIsDefault},
 		{"### stock.gates", "| `dock_wait_us` | duration | `3600000000` (1 hour) |"},
@@ -75,11 +74,11 @@ func TestPolicyDefaultsReadBack(t *testing.T) {
 	for _, section := range listObjects(document) {
 		want := policy.Default(section.Name)
 		text := formatValue(section, reflect.ValueOf(want).Elem().FieldByName(section.GoName))
-		var fields map[string]any
-		if err := yaml.Unmarshal(fmt.Appendf(nil, "name: %s\n%[1]s: %s", section.Name, text), &fields); err != nil {
+		file, err := policyfile.Read(fmt.Appendf(nil, "name: %s\n%[1]s: %s", section.Name, text))
+		if err != nil {
 			t.Fatalf("%s: %v", section.Name, err)
 		}
-		body, err := json.Marshal(fields)
+		body, err := json.Marshal(file.Fields)
 		if err != nil {
 			t.Fatal(err)
 		}
