@@ -171,10 +171,18 @@ var (
 		`,"eventList":[`, `{"@context":{"a":"b"}},`, "]}")
 )
 
+// fillDraft repeats an item in the YAML list of an actions policy's rules.
+func fillDraft(item string, most int) filler {
+	return func(size int) string {
+		return repeatItem(`{"text":"name: actions\nactions: {rules: [`, item, `]}"}`)(min(size, most))
+	}
+}
+
 // multipliedBodies are those whose parts could multiply each other's cost.
 var multipliedBodies = map[string][]filler{
 	"POST /v1/policies":      {capsOnUnknownActions},
 	"POST /v1/policy-checks": {capsOnUnknownActions},
+	"POST /v1/policy-drafts": {fillDraft("{},", 3_000), fillDraft("{},", 1<<20), fillDraft("1,", 1<<20)},
 	"PUT /v1/topics/{topic}": {inheritedID},
 	"POST /v1/imports":       {batchesInRows},
 	"POST /v1/events":        {ownNamespaces},

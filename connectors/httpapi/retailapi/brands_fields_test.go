@@ -14,7 +14,7 @@ var brandFields = map[string]string{
 	"resolved":  "sku replaces sizes order",
 	"qualified": "document receipt reservation campaign", // a stock event's document is unique within its SKU as it is
 	"checked":   "brand brands",
-	"dropped":   "staff case gtin epcs timezone",
+	"dropped":   "staff case gtin epcs timezone subject",
 	"shared":    "location locations location_group districts from to receipt_location type value payment_token session", // places and identity links
 	"plain": "action author carrier category channel currency day kind medium name owner platform pool purpose query reason receipt_day region rule " +
 		"service source style supplier_order to_pool tracking_number transfer url",

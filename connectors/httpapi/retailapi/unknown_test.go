@@ -69,7 +69,7 @@ func TestNoRouteWritesInADryRun(t *testing.T) {
 	}
 	const code = "dry_run_unsupported"
 	onlyRead := []string{"/v1/actions", "/v1/quotes", "/v1/coupon-checks", "/v1/orders/{order}/previews",
-		"/v1/guide/cards", "/v1/policy-checks", "/v1/condition-checks",
+		"/v1/guide/cards", "/v1/policy-checks", "/v1/policy-drafts", "/v1/condition-checks",
 		"/v1/erasure-previews"}
 	haveDryRun := []string{"/v1/cluster/switch-kafka", "/v1/cluster/accept-gap"} // as a field of the body
 	for path, item := range doc.Paths {

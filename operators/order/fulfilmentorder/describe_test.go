@@ -9,7 +9,8 @@ import (
 
 // A field that the hash misses would change without a record.
 func TestHashCoversEveryField(t *testing.T) {
-	f := &event.FulfilmentOrder{Lines: []event.FulfilmentLine{{Bundle: &event.Bundle{}}}, Hold: &event.FulfilmentHold{},
+	f := &event.FulfilmentOrder{Lines: []event.FulfilmentLine{{Bundle: &event.Bundle{}}},
+		Hold:      &event.FulfilmentHold{VerifiedAuthor: &event.VerifiedAuthor{}},
 		Deadlines: []event.FulfilmentDeadline{{}}, Destination: &event.Destination{}}
 	var changeFields func(path string, v reflect.Value)
 	changeFields = func(path string, v reflect.Value) {

@@ -98,6 +98,7 @@ test("the node still says the fixed words of every node: entry", () => {
     "connectors/report",
     "connectors/wire",
     "connectors/comparison",
+    "connectors/policyfile",
     "connectors/httpapi/retailapi",
     "connectors/httpapi/problem",
     "engine/archive/backtest",
