@@ -2,8 +2,8 @@ import { ApiError, post, type Answer, type Body, type Schemas } from "./api";
 import { t } from "./translate";
 import { nameCode } from "./words";
 
-/** The last write, for as long as nobody knows whether it was applied. */
-let unanswered: { text: string; key: string; sent: number } | undefined;
+/** The last write about each subject, for as long as nobody knows whether it was applied. */
+const unanswered = new Map<string, { text: string; key: string; sent: number }>();
 
 /** After this, the same content is a new wish and no retry: others may have undone the first meanwhile. */
 export const retryWithinMs = 10 * 60_000;
@@ -15,17 +15,24 @@ const notLookedAt = [401, 408, 429];
 export const isRefusal = (error: unknown) =>
   error instanceof ApiError && error.status >= 400 && error.status < 500 && !notLookedAt.includes(error.status);
 
+/** Returns the key of a write with this content whose outcome is unknown, if there is one. */
+export function findRetryKey(content: unknown, subject = ""): string | undefined {
+  const last = unanswered.get(subject);
+  return last?.text === JSON.stringify(content) && Date.now() - last.sent < retryWithinMs ? last.key : undefined;
+}
+
 /**
  * Gives a write an idempotency key. If its outcome stays unknown, as after a timeout, and the next write has the
  * same content, that gets the same key. So a person can safely try again, and can also change their mind and back.
+ * A write with a subject, such as an order, is only compared with the last write about that subject.
  */
-export async function writeOnce<T>(content: unknown, send: (key: string) => Promise<T>): Promise<T> {
-  const text = JSON.stringify(content);
-  const earlier = unanswered?.text === text && Date.now() - unanswered.sent < retryWithinMs ? unanswered : undefined;
-  const key = earlier?.key ?? crypto.getRandomValues(new Uint32Array(4)).join("-"); // randomUUID needs HTTPS
-  const attempt = (unanswered = { text, key, sent: Date.now() });
+export async function writeOnce<T>(content: unknown, send: (key: string) => Promise<T>, subject = ""): Promise<T> {
+  // randomUUID needs HTTPS.
+  const key = findRetryKey(content, subject) ?? crypto.getRandomValues(new Uint32Array(4)).join("-");
+  const attempt = { text: JSON.stringify(content), key, sent: Date.now() };
+  unanswered.set(subject, attempt);
   const forget = () => {
-    if (unanswered === attempt) unanswered = undefined;
+    if (unanswered.get(subject) === attempt) unanswered.delete(subject);
   };
   try {
     const answer = await send(key);
