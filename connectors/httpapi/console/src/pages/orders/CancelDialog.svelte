@@ -1,18 +1,18 @@
 <script lang="ts">
   import { t } from "$lib/translate";
-  import { sendEvent } from "$lib/write";
   import Dialog from "$ui/Dialog.svelte";
   import Form from "$ui/Form.svelte";
   import CostComparison from "./CostComparison.svelte";
+  import { cancelOrder } from "./interventions";
   import { cancelled, type Order } from "./serving";
 
   let { order, ondone, onclose }: { order: Order; ondone: () => Promise<unknown>; onclose: () => void } = $props();
 
   async function run() {
-    await sendEvent({ type: "order.cancelled", order: order.order });
+    const result = await cancelOrder(order.order);
     await ondone();
     onclose();
-    return t("Order {order} is cancelled.", { order: order.order });
+    return result;
   }
 </script>
 

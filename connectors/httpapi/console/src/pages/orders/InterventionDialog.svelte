@@ -2,6 +2,7 @@
 <script lang="ts">
   import { post } from "$lib/api";
   import { formatSentence } from "$lib/format";
+  import { nameLocation } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { hasStatus } from "$lib/request";
   import { session } from "$lib/session.svelte";
@@ -80,7 +81,7 @@
         <div class="inline">
           <small>{t("Had stock at the last decision:")}</small>
           {#each runnersUp as { location } (location)}
-            <button type="button" onclick={() => (typed = to = location)}>{location}</button>
+            <button type="button" onclick={() => (typed = to = location)}>{nameLocation(location)}</button>
           {/each}
         </div>
       {/if}
@@ -92,7 +93,9 @@
           <option value="">
             {action === "source" && now.unplacedLines ? t("Unallocated units") : t("All units")}
           </option>
-          {#each now.places as place (place)}<option value={place}>{t("Units at {place}", { place })}</option>{/each}
+          {#each now.places as place (place)}<option value={place}>
+              {t("Units at {place}", { place: nameLocation(place) })}
+            </option>{/each}
         </select>
       </label>
     {/if}

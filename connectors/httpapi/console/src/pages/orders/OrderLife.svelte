@@ -8,6 +8,7 @@
   import Moment from "$ui/Moment.svelte";
   import Ref from "$ui/Ref.svelte";
   import { explainReason } from "./reasons";
+  import { isCancelled } from "./serving";
 
   let { order, shown }: { order: Schemas["Order"]; shown?: string } = $props();
 
@@ -55,5 +56,7 @@
             {t("Explain this decision")}
           </a>{/if}
       </Moment>{/each}
+    <!-- The history has no entry for a cancellation, and must not seem to end with a hold. -->
+    {#if isCancelled(order)}<Moment title={nameCode("cancelled")} at={null} />{/if}
   </ol>
 </Card>

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { SvelteSet } from "svelte/reactivity";
   import { formatMoney } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { t } from "$lib/translate";
@@ -8,19 +9,25 @@
   import List from "$ui/List.svelte";
   import Ref from "$ui/Ref.svelte";
   import Time from "$ui/Time.svelte";
+  import DeadlineCell from "./DeadlineCell.svelte";
+  import GoodsCell from "./GoodsCell.svelte";
+  import SelectCell from "./SelectCell.svelte";
   import type { PageOfOrders } from "./risks";
 
-  let { from }: { from: Poll<PageOfOrders> } = $props();
+  let { from, selected }: { from: Poll<PageOfOrders>; selected: SvelteSet<string> } = $props();
 </script>
 
 <List {from} key={(order) => order.order} empty={t("No order matches. Clear a filter, or choose another outcome.")}>
   {#snippet row(order)}
+    <SelectCell {order} {selected} />
     <Cell label={t("Order")} wide><Ref kind="order" id={order.order} /></Cell>
     <Cell label={t("Outcome")}>
       <div class="inline">
         {#each new Set([...order.states, ...(order.risks ?? [])]) as code (code)}<Badge {code} />{/each}
       </div>
     </Cell>
+    <GoodsCell {order} />
+    <DeadlineCell {order} />
     <Cell label={t("Placed")}><Time at={order.placed} /></Cell><Cell
       label={t("Channel")}
       value={nameCode(order.channel)}

@@ -4,25 +4,21 @@
   import { route } from "$lib/route.svelte";
   import { session } from "$lib/session.svelte";
   import { t } from "$lib/translate";
-  import { nameCode } from "$lib/words";
   import Card from "$ui/Card.svelte";
   import Empty from "$ui/Empty.svelte";
-  import Fact from "$ui/Fact.svelte";
-  import Facts from "$ui/Facts.svelte";
   import Loaded from "$ui/Loaded.svelte";
-  import Notice from "$ui/Notice.svelte";
   import Page from "$ui/Page.svelte";
-  import Ref from "$ui/Ref.svelte";
-  import Time from "$ui/Time.svelte";
   import Candidates from "./Candidates.svelte";
   import Deliveries from "./Deliveries.svelte";
   import Goods from "./Goods.svelte";
   import OrderActions from "./OrderActions.svelte";
+  import OrderFacts from "./OrderFacts.svelte";
   import OrderLife from "./OrderLife.svelte";
+  import OrderStatus from "./OrderStatus.svelte";
   import Parcels from "./Parcels.svelte";
   import Verdict from "./Verdict.svelte";
   import WhyThisPlace from "./WhyThisPlace.svelte";
-  import { rankRisks } from "./risks";
+  import { hasOpenUnits } from "./serving";
 
   let { id }: { id: string } = $props();
   const answer = new Poll((consistency) => get("/v1/orders/{order}", { order: id, consistency }));
@@ -35,29 +31,17 @@
         : null,
     { everyMs: 0 },
   );
-  const deadlineNames: Record<string, string> = {
-    accept: t("Accept by"),
-    ship: t("Ship by"),
-    ready: t("Ready by"),
-    collect: t("Collect by"),
-  };
 </script>
 
 <Page title={t("Order {id}", { id })}>
   {#snippet actions()}{#if answer.value}<OrderActions order={answer.value} ondone={answer.refresh} />{/if}{/snippet}
   <Loaded from={answer}>
     {#snippet children(order)}
-      {#if order.hold}
-        <Notice tone="info" title={t("This order is on hold")}>
-          <p>
-            {t("{author} put the order on hold: {reason}", {
-              author: order.hold.author,
-              reason: order.hold.reason,
-            })}
-          </p>
-        </Notice>
+      <OrderStatus {order} />
+      <!-- Why units were lacking is no news once they are shipped or cancelled. -->
+      {#if explanation.value && (hasOpenUnits(order) || route.query.decision)}
+        <Verdict explanation={explanation.value} />
       {/if}
-      {#if explanation.value}<Verdict explanation={explanation.value} />{/if}
       <div class="with-aside">
         <div class="stack">
           <Goods {order} />
@@ -76,31 +60,7 @@
           </Loaded>
         </div>
         <div class="stack">
-          <Card title={t("Details")}>
-            <Facts>
-              <Fact label={t("Channel")}>{nameCode(order.origin.channel)}</Fact><Fact label={t("Ordering location")}>
-                <Ref kind="place" id={order.origin.location} />
-              </Fact>
-              {#if order.origin.staff}<Fact label={t("Taken by")}>
-                  <Ref kind="staff" id={order.origin.staff} />
-                </Fact>{/if}
-              {#if order.pickup}<Fact label={t("Pickup at")}><Ref kind="place" id={order.pickup.location} /></Fact><Fact
-                  label={t("Collect by")}
-                >
-                  <Time at={order.pickup.collect_by} />
-                </Fact>{:else}<Fact label={t("Destination region")}>{order.destination?.region || "–"}</Fact>{/if}
-              <Fact label={t("Promised by")}><Time at={order.promised_by} /></Fact>
-              {#each order.deadlines ?? [] as deadline, index (index)}
-                <Fact label={deadlineNames[deadline.step] ?? nameCode(deadline.step)}>
-                  <Time at={deadline.due} />
-                  <p><Ref kind="place" id={deadline.location} /></p>
-                </Fact>
-              {/each}
-              {#if order.risks?.length}<Fact label={t("At risk")}>
-                  {#each rankRisks(order.risks) as { code, text } (code)}<p>{text}</p>{/each}
-                </Fact>{/if}
-            </Facts>
-          </Card>
+          <OrderFacts {order} />
           <OrderLife {order} {shown} /><Deliveries deliveries={explanation.value?.decision.deliveries} />
         </div>
       </div>{/snippet}

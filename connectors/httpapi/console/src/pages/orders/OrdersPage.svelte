@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { SvelteSet } from "svelte/reactivity";
   import { linkTo } from "$lib/address";
   import { get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
@@ -8,11 +9,13 @@
   import { salesChannels } from "$lib/words";
   import Card from "$ui/Card.svelte";
   import Filter from "$ui/Filter.svelte";
+  import Notice from "$ui/Notice.svelte";
   import Page from "$ui/Page.svelte";
   import PeriodFilter from "$ui/PeriodFilter.svelte";
   import PlaceFilter from "$ui/PlaceFilter.svelte";
   import Tabs from "$ui/Tabs.svelte";
   import OrderList from "./OrderList.svelte";
+  import OrderSelection from "./OrderSelection.svelte";
   import RiskQueue from "./RiskQueue.svelte";
   import { type PageOfOrders, readQueue, riskCodes } from "./risks";
 
@@ -36,12 +39,14 @@
     },
     { personal: () => Boolean(route.query.customer) },
   );
+  // Order numbers. The selection is kept here, so that it outlasts pages, tabs and filters.
+  const selected = new SvelteSet<string>();
 </script>
 
 <Page
   title={t("Orders")}
   about={isQueue
-    ? t("Orders that need attention, most urgent first. Open an order to move, hold or cancel it.")
+    ? t("Orders that need attention, most urgent first. Open or select orders to move, hold or cancel them.")
     : t("All orders, newest first. Open an order to see why its fulfilment location was chosen.")}
 >
   {#snippet actions()}{#if session.allows("/v1/sales")}<a class="button" href={linkTo("receipts")}>
@@ -77,7 +82,11 @@
         {t("Show all customers")}
       </a>{/if}
   </div>
+  {#if orders.value?.isUnsorted}
+    <Notice tone="warn" title={t("The newest orders come first until the cluster’s upgrade is finished.")} />
+  {/if}
   <Card>
-    {#if isQueue}<RiskQueue from={orders} />{:else}<OrderList from={orders} />{/if}
+    <OrderSelection {selected} shown={orders.value?.items ?? []} ondone={orders.refresh} />
+    {#if isQueue}<RiskQueue from={orders} {selected} />{:else}<OrderList from={orders} {selected} />{/if}
   </Card>
 </Page>

@@ -1,5 +1,6 @@
 <script lang="ts">
   import { formatMoney, formatQuantity } from "$lib/format";
+  import { nameLocation } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
   import { t } from "$lib/translate";
@@ -51,7 +52,7 @@
                   {#each line.parts as part, index (index)}<p>
                       {t("{quantity} from {place}", {
                         quantity: formatQuantity(part.quantity, line.decimals),
-                        place: part.location,
+                        place: nameLocation(part.location),
                       })}
                     </p>{/each}{explainReason(line.reason)}
                 </Cell>{/snippet}

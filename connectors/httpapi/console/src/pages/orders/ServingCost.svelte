@@ -1,6 +1,7 @@
 <!-- @component One side of a preview: the cost, its terms and the places. -->
 <script lang="ts">
   import { formatMoney, sumBy } from "$lib/format";
+  import { nameLocation } from "$lib/names";
   import { t } from "$lib/translate";
   import Badge from "$ui/Badge.svelte";
   import { termNames } from "./reasons";
@@ -36,7 +37,7 @@
         <Badge tone="neutral" text={t("{amount} less", { amount: formatMoney(-extra, currency) })} />
       {/if}
     </div>
-    <p>{serving.places.join(", ") || t("Nothing is reserved.")}</p>
+    <p>{serving.places.map(nameLocation).join(", ") || t("Nothing is reserved.")}</p>
     {#if serving.unplacedLines}
       <p>
         {t("{count, plural, one {# line has} other {# lines have}} unallocated units.", {

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { allowMissing, get } from "$lib/api";
   import { formatQuantity } from "$lib/format";
+  import { nameLocation } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { describeHolding } from "$lib/position";
   import { t } from "$lib/translate";
@@ -25,7 +26,7 @@
   {#each stock.value?.inbound ?? [] as delivery, index (index)}<p>
       {t("{quantity} inbound to {place}", {
         quantity: formatQuantity(delivery.quantity, decimals),
-        place: delivery.location,
+        place: nameLocation(delivery.location),
       })}
     </p>{/each}
   {#if places.length === limit || stock.value?.more_inbound}

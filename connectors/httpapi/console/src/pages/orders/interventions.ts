@@ -1,8 +1,9 @@
 import { post, type Body } from "$lib/api";
 import { formatMoney } from "$lib/format";
+import { nameLocation } from "$lib/names";
 import { session } from "$lib/session.svelte";
 import { t } from "$lib/translate";
-import { writeOnce } from "$lib/write";
+import { explainOutcome, findRetryKey, isApplied, writeOnce } from "$lib/write";
 import { describeServing, findCostCurrency, type Order, sumCost } from "./serving";
 
 export type Action = "move" | "source" | "hold" | "release";
@@ -41,20 +42,36 @@ function describeResult(action: Action, order: Order): string {
   if (action === "release") return t("Order {order} is released.", { order: order.order });
   const { places, decisions } = describeServing(order);
   if (!decisions)
-    return t("Order {order} is now allocated to {places}.", { order: order.order, places: places.join(", ") });
+    return t("Order {order} is now allocated to {places}.", {
+      order: order.order,
+      places: places.map(nameLocation).join(", "),
+    });
   return t("Order {order} is now allocated to {places}, at a cost of {cost}.", {
     order: order.order,
-    places: places.join(", "),
+    places: places.map(nameLocation).join(", "),
     cost: formatMoney(sumCost(decisions), findCostCurrency(order)),
   });
 }
+
+/** Each order has its own idempotency key, so that a retry is safe even after actions on other orders. */
+const nameSubject = (order: string) => `order/${order}`;
+
+/** Whether the same action was sent before, and may have been applied. */
+export const isRetry = (order: string, wish: Wish | "cancel") => Boolean(findRetryKey(wish, nameSubject(order)));
 
 /** Makes an intervention, and says what has come of it. */
 export async function intervene(order: string, wish: Wish, reason: string): Promise<string> {
   const body = { ...wish, reason, author: session.caller?.name || "console" };
   // A retry with another reason must not move the order a second time.
-  const after = await writeOnce({ order, ...wish }, (id) =>
-    post("/v1/orders/{order}/interventions", { params: { order }, body: { ...body, source: "console", id } }),
-  );
-  return describeResult(wish.action, after);
+  const send = (id: string) =>
+    post("/v1/orders/{order}/interventions", { params: { order }, body: { ...body, source: "console", id } });
+  return describeResult(wish.action, await writeOnce(wish, send, nameSubject(order)));
+}
+
+/** Cancels an order's unshipped units, and says what has come of it. */
+export async function cancelOrder(order: string): Promise<string> {
+  const send = (id: string) => post("/v1/events", { body: { type: "order.cancelled", order, source: "console", id } });
+  const outcome = await writeOnce("cancel", send, nameSubject(order));
+  if (!isApplied(outcome)) throw new Error(explainOutcome(outcome));
+  return t("Order {order} is cancelled.", { order });
 }

@@ -18,6 +18,14 @@ export interface Serving {
 
 export const isUnplaced = (line: Line) => !line.without_stock && line.failed + line.expired + line.backordered > 0;
 
+/** Whether the order has goods that are neither shipped nor cancelled. */
+export const hasOpenUnits = (order: Order) =>
+  order.lines.some((line) => line.waiting > 0 || line.parts.length > 0 || isUnplaced(line));
+
+/** Whether a cancellation has ended the order. Some of its goods may have shipped. */
+export const isCancelled = (order: Order) =>
+  !hasOpenUnits(order) && order.lines.some((line) => !line.without_stock && line.cancelled > (line.substituted ?? 0));
+
 export function describeServing(order: Order): Serving {
   const parts = order.lines.flatMap((line) => line.parts);
   const attempts = new Set(parts.map((part) => part.attempt));
