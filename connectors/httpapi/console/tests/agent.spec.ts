@@ -123,6 +123,52 @@ test("an agent serves, resolves and transfers their contacts", async ({ page, ri
   });
 });
 
+test("an agent opens the order of their contact, and no other", async ({ page, rig }) => {
+  const url = await openDesk(rig);
+  const main = page.getByRole("main");
+  const li = [{ type: "loyalty", value: "shopper-li", authenticated: true }];
+  await placeOrder(url, "O-8", { sku: "shirt-L", quantity: 2, unit_price: "299" }, { customer: li });
+  const parcel = { document: "P-1", carrier: "Post", tracking_number: "TR-123", location: "harbour" };
+  await sendEvents(url, [
+    { type: "order.shipped", order: "O-8", ...parcel, lines: [{ line: 1, sku: "shirt-L", quantity: 1 }] },
+    { type: "order.intervened", order: "O-8", action: "hold", author: "ann", reason: "suspected fraud" },
+    buildStatus("a-1", { keep: ["capacity", "skills"] }),
+    buildContact({ case: "K-own", order: "O-8", customer: li }),
+    buildContact({ case: "K-typed", order: "O-8", customer: wang }),
+  ]);
+  await signIn(page, url, "agent");
+  await expect(findRow(page, "K-own")).toBeVisible();
+  const denied: string[] = [];
+  page.on("response", (response) => {
+    if (response.status() >= 400) denied.push(`${response.status()} ${response.url()}`);
+  });
+
+  await clickLink(page, "K-typed");
+  await expect(main).toContainText("Not verified as this customer’s order.");
+  await expect(page.getByRole("link", { name: "O-8" })).toBeHidden();
+  await checkView(page);
+
+  await clickLink(page, "My contacts");
+  await clickLink(page, "K-own");
+  await clickLink(page, "O-8");
+  await expectTitle(page, "Order O-8");
+  await expect(findCard(page, "Order lines")).toContainText(`${shirt}, L`);
+  await expect(findCard(page, "Shipments")).toContainText("Post TR-123");
+  await expect(main).toContainText("This order is on hold");
+  await expect(main).not.toContainText("fraud");
+  await expect(main.getByRole("button")).toHaveCount(0);
+  await checkView(page);
+  await clickLink(page, "Back to the contact");
+  await clickLink(page, "O-8");
+  await expectTitle(page, "Order O-8");
+  expect(denied).toEqual([]);
+
+  await sendEvents(url, [{ type: "service.transferred", contact: "K-own", from_staff: "a-1", to_skill: "claims" }]);
+  await expect(main).toContainText("You can open an order only while");
+  await expect(findCard(page, "Order lines")).toBeHidden();
+  await checkView(page);
+});
+
 test("a supervisor moves contacts among 2,000 agents, and sets their status", async ({ page, rig }) => {
   const url = await openDesk(rig);
   const dialog = page.getByRole("dialog");

@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
   import { formatMoney } from "$lib/format";
+  import { nameLocation } from "$lib/names";
   import { findLink } from "$lib/references";
   import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
@@ -24,7 +25,7 @@
       ...(reason?.split(":") ?? []).map((code) => nameCode(code.trim())), // a kind may come before the reason
       order && t("Order {id}", { id: order }),
       name && t("Case {id}", { id: name }),
-      location,
+      location && nameLocation(location),
     ];
     return parts.filter(Boolean).join(" · ");
   }

@@ -3,6 +3,7 @@
   import { session } from "$lib/session.svelte";
   import { t } from "$lib/translate";
   import Page from "$ui/Page.svelte";
+  import ContactOrder from "./ContactOrder.svelte";
   import Contacts from "./Contacts.svelte";
   import ServedContact from "./ServedContact.svelte";
 
@@ -10,7 +11,7 @@
 </script>
 
 {#if route.section === "inbox" || session.hasRole("supervisor")}
-  <ServedContact {id} />
+  {#if route.query.view === "order"}<ContactOrder {id} />{:else}<ServedContact {id} />{/if}
 {:else}
   <Page title={t("Contact {id}", { id })}><Contacts {id} /></Page>
 {/if}

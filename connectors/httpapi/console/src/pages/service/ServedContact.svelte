@@ -3,6 +3,7 @@
   import { linkTo } from "$lib/address";
   import { allowMissing, get, type Schemas } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
+  import { findLink } from "$lib/references";
   import { route } from "$lib/route.svelte";
   import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
@@ -58,7 +59,18 @@
             {#if card.kind}<Fact label={t("Type")}>{nameCode(card.kind)}</Fact>{/if}
             {#if card.medium}<Fact label={t("Medium")}>{nameCode(card.medium)}</Fact>{/if}
             {#if card.skill}<Fact label={t("Skill")}>{card.skill}</Fact>{/if}
-            {#if card.order}<Fact label={t("Order")}><Ref kind="order" id={card.order} /></Fact>{/if}
+            {#if card.order}
+              <Fact label={t("Order")}>
+                {#if card.order_access === "granted" && !findLink("order", card.order)}
+                  <a href={route.linkWith({ view: "order" })}>{card.order}</a>
+                {:else}<Ref kind="order" id={card.order} />{/if}
+                {#if card.order_access === "unverified"}
+                  <p><small>{t("Not verified as this customer’s order.")}</small></p>
+                {:else if card.order_access === "unavailable"}
+                  <p><small>{t("The order’s buyer can’t be checked now.")}</small></p>
+                {/if}
+              </Fact>
+            {/if}
             {#if card.sku}<Fact label={t("Item")}><Ref kind="item" id={card.sku} /></Fact>{/if}
             {#if card.expires}<Fact label={t("Expires")}><Time at={card.expires} /></Fact>{/if}
           </Facts>
