@@ -98,7 +98,8 @@ func (c *apis) serveCustomer(named known) {
 	}
 	const customer = `"customer":[{"type":"loyalty","value":"served"}]`
 	send(`"id":"assisted","type":"staff.assisted","staff":"s-1","location":"riverside",` + customer)
-	send(`"id":"alerted","type":"service.contacted","medium":"phone","case":"alerted",` + customer)
+	send(`"id":"alerted","type":"service.contacted","medium":"phone","case":"alerted","order":"A-4",` + customer)
+	send(`"id":"asked-about","type":"order.placed",` + strings.TrimSuffix(contractOrder("A-4", 1)[1:], "}") + "," + customer)
 	for _, verb := range []string{"resolve", "transfer"} {
 		send(fmt.Sprintf(`"id":"to-%s","type":"service.contacted","medium":"text","case":"to-%[1]s"`, verb))
 		named["/v1/contacts/{contact}/"+verb] = "to-" + verb
@@ -106,13 +107,15 @@ func (c *apis) serveCustomer(named known) {
 	var card struct {
 		Customer struct{ Customer string }
 		Alerts   []struct{ ID string }
+		Access   string `json:"order_access"`
 	}
-	process.WaitUntil(c.t, process.Timeout, "the contact's alert", func() bool {
+	process.WaitUntil(c.t, process.Timeout, "the contact's alert and order", func() bool {
 		if err := json.Unmarshal(c.call(0, &request{method: "GET", url: "/v1/contacts/alerted"}).body, &card); err != nil {
 			c.t.Fatal(err)
 		}
-		return len(card.Alerts) > 0
+		return len(card.Alerts) > 0 && card.Access == "granted"
 	})
+	named["/v1/contacts/{contact}/order"] = "alerted"
 	maps.Copy(named, known{"/v1/contacts/{contact}": "alerted", "/v1/contacts/{contact}/acknowledge": "alerted",
 		"/v1/agents/{id}/status": "s-2", "%customer": card.Customer.Customer, "%alert": card.Alerts[0].ID})
 }
