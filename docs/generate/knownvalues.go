@@ -22,6 +22,7 @@ const (
 		"withheld released"
 	orderRisks = "order/deadline.Risk[A-Z]* event.AlertAcceptOverdue event.AlertShipOverdue event.AlertReadyOverdue " +
 		"event.AlertCollectOverdue"
+	deadlineSteps    = "order/deadline.Step* -order/deadline.StepPromise"
 	masterDataAlerts = "event.AlertShared* event.AlertSurvey* event.AlertMixedCurrencies"
 )
 
@@ -49,7 +50,7 @@ var knownValues = map[string]string{
 	"event.CustomerValue.Trend":        "event.Trend*",
 	"event.DecidedLine.Outcome":        lineOutcomes,
 	"event.DeliveryConfirmed.Movement": gateMovements,
-	"event.FulfilmentDeadline.Step":    "order/deadline.Step*",
+	"event.FulfilmentDeadline.Step":    deadlineSteps,
 	"event.FulfilmentOrder.Method":     "event.MethodShip* event.MethodPickup",
 	"event.FulfilmentOrder.Status":     "event.Fulfilment*",
 	"event.GateReport.Movement":        gateMovements,
@@ -78,6 +79,7 @@ var knownValues = map[string]string{
 	"action.Recommendation.Reason":        "action.reason*",
 	"coupon.Check.Reason":                 declineReasons,
 	"customer.Item.Stage":                 "event.Stage*",
+	"deadline.Next.Step":                  "order/deadline.Step*",
 	"event.BrandStage.Stage":              "event.Stage*",
 	"event.Difference.Kind":               "event.Difference*",
 	"explanation.DecisionRow.Optimality":  "order/explanation.Proven order/explanation.NotProven",
@@ -94,7 +96,7 @@ var knownValues = map[string]string{
 		"backordered cancelled failed",
 	"orderrow.Return.State":            "order/orderrow.Return*",
 	"orderrow.Shipment.State":          "event.ChangeShipped event.ChangeCollected event.ChangeSentToStore event.ChangeVoided",
-	"orderrow.Deadline.Step":           "order/deadline.Step*",
+	"orderrow.Deadline.Step":           deadlineSteps,
 	"orderrow.State.Imported":          "order/orderrow.Imported*",
 	"orderrow.State.Risks":             orderRisks,
 	"orderrow.State.State":             "starting taking asking measuring holding importing decided",
