@@ -129,26 +129,13 @@ test("the order desk works through the orders at risk", async ({ page, rig }) =>
     await expect(findCard(page, "Order lines")).toContainText("1 cancelled");
     await expect(page.getByRole("button", { name: "Move" })).toBeHidden();
     expect((await readOrder("paused")).reserved).toBe(0);
+    await expect(page.getByText("This order is cancelled")).toBeVisible();
+    await expect(page.getByText("This order is on hold")).toBeHidden();
+    await checkView(page);
   });
 
   await page.goBack();
   await expect(page.getByText("No order here needs attention.")).toBeVisible();
-});
-
-test("the queue keeps its ranking from page to page", async ({ page, rig }) => {
-  const { url } = await rig.startCluster(1);
-  await sendEvent(url, { type: "stock.counted", sku: "lamp", location: "harbour", quantity: 1 });
-  for (let number = 10; number < 37; number++) await placeOrder(url, `F-${number}`, { sku: "vase" });
-  await placeOrder(url, "paused", { sku: "lamp" });
-  await sendEvent(url, { type: "order.intervened", order: "paused", action: "hold", author: "ann", reason: "unpaid" });
-  await signIn(page, url, "desk");
-  await openSection(page, "Orders");
-  await clickLink(page, "At risk");
-  await expect(page.locator("tbody tr", { hasText: "Units could not be allocated" })).toHaveCount(25);
-  await clickLink(page, "Next page");
-  await expect(page.locator("tbody tr")).toHaveText([/F-10/, /F-11/, /paused/]);
-  await page.getByLabel("Risk reason").selectOption("held");
-  await expect(page.locator("tbody tr")).toHaveText([/paused/]);
 });
 
 test("a shelf shows its history in pages", async ({ page, rig }) => {

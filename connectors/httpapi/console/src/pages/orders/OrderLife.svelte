@@ -9,6 +9,7 @@
   import Ref from "$ui/Ref.svelte";
   import VerifiedAuthor from "$ui/VerifiedAuthor.svelte";
   import { explainReason } from "./reasons";
+  import { isCancelled } from "./serving";
 
   let { order, shown }: { order: Schemas["Order"]; shown?: string } = $props();
 
@@ -66,5 +67,7 @@
             {t("Explain this decision")}
           </a>{/if}
       </Moment>{/each}
+    <!-- The history has no entry for a cancellation, and must not seem to end with a hold. -->
+    {#if isCancelled(order)}<Moment title={nameCode("cancelled")} at={null} />{/if}
   </ol>
 </Card>
