@@ -1,5 +1,6 @@
 <script lang="ts">
   import { get, type Answer } from "$lib/api";
+  import { nameStaff } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { findLink } from "$lib/references";
   import { session } from "$lib/session.svelte";
@@ -18,7 +19,7 @@
   let edited = $state.raw<Answer<"/v1/agents/{id}">>();
 </script>
 
-<Page title={t("Agent {id}", { id })}>
+<Page title={t("Agent {id}", { id: nameStaff(id) })}>
   {#snippet actions()}
     {#if staffLink}<a class="button" href={staffLink}>{t("Show sales and alerts")}</a>{/if}
     {#if answer.value && session.hasRole("supervisor")}

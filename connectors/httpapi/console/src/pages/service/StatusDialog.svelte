@@ -1,6 +1,7 @@
 <!-- @component A supervisor's form for an agent's status. -->
 <script lang="ts">
   import type { Answer } from "$lib/api";
+  import { nameStaff } from "$lib/names";
   import { t } from "$lib/translate";
   import { nameCode } from "$lib/words";
   import Dialog from "$ui/Dialog.svelte";
@@ -46,7 +47,7 @@
   }
 </script>
 
-<Dialog title={t("Status of {agent}", { agent: agent.agent })} {onclose}>
+<Dialog title={t("Status of {agent}", { agent: nameStaff(agent.agent) })} {onclose}>
   <Form
     submit={t("Save status")}
     run={saveStatus}

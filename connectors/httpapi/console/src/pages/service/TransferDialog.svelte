@@ -1,5 +1,6 @@
 <script lang="ts">
   import { get, post, type Schemas } from "$lib/api";
+  import { nameStaff } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { t } from "$lib/translate";
   import { writeOnce } from "$lib/write";
@@ -24,7 +25,7 @@
     ondone();
     return t("Contact {contact} is transferred to {target}.", {
       contact,
-      target: body.to_staff ?? body.to_skill ?? "",
+      target: body.to_staff ? nameStaff(body.to_staff) : (body.to_skill ?? ""),
     });
   }
 </script>
@@ -41,7 +42,7 @@
           <div role="group" aria-label={t("Agents with capacity")}>
             <strong>{t("Agents with capacity")}</strong>
             {#each agents.filter(({ agent }) => agent !== card.agent) as { agent, load, capacity } (agent)}
-              <Tick label={agent} note={t("Active contacts: {load} of {capacity}", { load, capacity })}>
+              <Tick label={nameStaff(agent)} note={t("Active contacts: {load} of {capacity}", { load, capacity })}>
                 <input type="radio" name="target" onchange={() => (target = { to_staff: agent })} />
               </Tick>
             {:else}<p class="muted">{t("None found.")}</p>{/each}
