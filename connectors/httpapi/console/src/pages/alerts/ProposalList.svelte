@@ -12,7 +12,15 @@
   import AnswerProposal from "./AnswerProposal.svelte";
   import QuantityButton from "./QuantityButton.svelte";
   import StockNote from "./StockNote.svelte";
-  import { type Changeable, describePools, describePriceScope, formatRate, identify, type Proposal } from "./proposals";
+  import {
+    type Changeable,
+    describePools,
+    describePriceScope,
+    findTaskQuantity,
+    formatRate,
+    identify,
+    type Proposal,
+  } from "./proposals";
 
   interface Props {
     from: Poll<Answer<"/v1/proposals">>;
@@ -31,7 +39,7 @@
   }
 
   /** What was accepted, if a person has named it or the proposal has changed since. */
-  function findOtherQuantity({ answer, task_quantity: quantity }: Proposal) {
+  function findOtherQuantity({ answer }: Proposal, quantity: number) {
     if (!quantity) return undefined;
     return answer?.quantity || (answer?.proposed === quantity ? undefined : answer?.proposed);
   }
@@ -39,9 +47,10 @@
 
 <List {from} empty={t("No proposal matches. Proposals need sales history, and must be enabled in the stock policy.")}>
   {#snippet row(proposal)}
-    {const { task_quantity: quantity, decimals, stock } = $derived(proposal)}
+    {const { decimals, stock } = $derived(proposal)}
+    {const quantity = $derived(findTaskQuantity(proposal))}
     {const reviewed = $derived((stock ?? proposal.from_stock)?.reviewed)}
-    {const accepted = $derived(findOtherQuantity(proposal))}
+    {const accepted = $derived(findOtherQuantity(proposal, quantity))}
     <Cell label={t("Select")} controls wide>
       {#if proposal.state}
         <input

@@ -10,7 +10,7 @@
   import Form from "$ui/Form.svelte";
   import Loaded from "$ui/Loaded.svelte";
   import Ref from "$ui/Ref.svelte";
-  import { buildAnswer, identify, type Changeable } from "./proposals";
+  import { buildAnswer, findTaskQuantity, identify, type Changeable } from "./proposals";
 
   interface Props {
     proposal: Changeable;
@@ -25,7 +25,7 @@
   });
   const proposed = $derived.by(() => {
     const pools = others.value?.items.filter((each) => identify(each) === identify(proposal)) ?? [];
-    return pools.length > 1 ? sumBy(pools, (each) => each.task_quantity) : proposal.quantity;
+    return pools.length > 1 ? sumBy(pools, findTaskQuantity) : proposal.quantity;
   });
   let units = $derived((proposal.accepted ?? proposed) / scale);
 

@@ -1,7 +1,15 @@
 import { saveCsv } from "$lib/csv";
 import { nameProduct } from "$lib/products";
 import { t } from "$lib/translate";
-import { type Filters, identify, isPriceChange, listProposals, type Proposal, type Stock } from "./proposals";
+import {
+  type Filters,
+  findTaskQuantity,
+  identify,
+  isPriceChange,
+  listProposals,
+  type Proposal,
+  type Stock,
+} from "./proposals";
 
 /** Quantities are in whole units, such as kilograms. */
 const toUnits = (quantity: number | undefined, decimals: number) =>
@@ -33,7 +41,7 @@ function listRows(proposals: Proposal[]) {
       pool: proposal.pool,
       from: proposal.from,
       state: proposal.state,
-      proposed_quantity: toUnits(proposal.task_quantity || undefined, decimals),
+      proposed_quantity: toUnits(findTaskQuantity(proposal) || undefined, decimals),
       accepted_quantity: toUnits(accepted, decimals),
       stake: proposal.stake,
       currency: proposal.currency,

@@ -30,6 +30,11 @@ export const mayChangeQuantity = (subject: Subject) =>
 
 export const isPriceChange = ({ kind }: { kind: string }) => kind === "price_up" || kind === "price_down";
 
+/** Until a cluster's upgrade is finished, the proposals of other nodes have only `quantity`. */
+export function findTaskQuantity(proposal: Proposal): number {
+  return proposal.task_quantity || (isPriceChange(proposal) || proposal.stock ? 0 : proposal.quantity);
+}
+
 export const formatRate = (stock: Stock, decimals: number) =>
   formatRounded(Number(stock.sold_per_day) / 10 ** decimals);
 

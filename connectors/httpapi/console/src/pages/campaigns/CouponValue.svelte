@@ -12,9 +12,10 @@
   let kind = $state(untrack(findKind));
 
   const figure: Notation<string | undefined> = {
-    attributes: { type: "number", min: 0.01, step: 0.01, required: true },
+    attributes: { type: "number", min: 0.001, step: 0.001, required: true },
     format: (value) => (Number(value) ? String(Number(value)) : ""),
-    parse: (text) => (text ? Number(text).toFixed(2) : undefined),
+    // As the node writes it: with two decimals, or three for a currency such as KWD.
+    parse: (text) => (text ? Number(text).toFixed(3).replace(/0$/, "") : undefined),
   };
   const currency: Notation<string | undefined> = {
     attributes: { required: true, pattern: "[A-Za-z]{3}" },
