@@ -18,7 +18,9 @@ import (
 func (i *Intake) CheckRights(ctx context.Context, sent BodyHeaders, members ...[]operators.Event) error {
 	c := access.CallerOf(ctx)
 	for _, events := range members {
-		RecordAuthor(c, &events[0]) // policies and interventions have no variants
+		for i := range events { // a sender can give any event the id of a variant
+			RecordAuthor(c, &events[i])
+		}
 	}
 	if c.HasAllRights() {
 		return nil

@@ -75,6 +75,11 @@ func TestVerifiedAuthorIsTheCaller(t *testing.T) {
 	ask(desk, "POST dead-letters/"+letter+"/redrive", "", isApplied)
 	ask(desk, "GET orders/1", "", "'change':'hold_released'.*"+byAnn)
 
+	// The id of a variant does not hide the sender.
+	variant := "{'id':'" + connectors.VariantPrefix + strings.Repeat("0", 32) + "','action':'hold'," + raw + "}"
+	ask(desk, "POST events", "[{'id':'l','type':'location','location':'C'},"+variant+"]", isApplied)
+	ask(desk, "GET orders/1", "", "'hold':{[^}]*"+byDesk)
+
 	config.Tokens, config.NamedTokens, config.Credentials = nil, nil, httpapi.Credentials{}
 	config.Hosts = []string{"example.com"}
 	s.APIs[0], err = httpapi.New(config)
