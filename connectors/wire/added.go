@@ -8,9 +8,9 @@ import (
 	"anabranch.dev/operators/event"
 )
 
-// Earlier releases knew no utm of a click, no cost of an advertisement, no case of a feedback and no tracking of a
-// shipment. They applied an event that had such a field in any form, and told the field as unknown. That goes on for
-// the forms that can't be used.
+// Earlier releases knew no utm of a click, no cost of an advertisement, no case of a feedback, no tracking of a
+// shipment and no value of a coupon. They applied an event that had such a field in any form, and told the field as
+// unknown. That goes on for the forms that can't be used.
 
 // leaveOutUnusable takes those fields out of an event that was just visited. They are its last, so if the first fault
 // is in one of them, all others are sound.
@@ -29,6 +29,14 @@ func (r *reader) leaveOutUnusable(payload any) {
 			r.leaveUnread("cost")
 			r.leaveUnread("currency")
 		}
+	case *event.Campaign:
+		if slices.ContainsFunc(couponValueFields, r.isFaultIn) {
+			e.DiscountPercent, e.DiscountAmount = 0, 0
+			r.texts = slices.DeleteFunc(r.texts, func(t pendingString) bool { return t.to == &e.Currency })
+			for _, name := range couponValueFields {
+				r.leaveUnread(name)
+			}
+		}
 	case *event.FeedbackGiven:
 		if r.isFaultIn("case") {
 			r.leaveUnread("case")
@@ -43,6 +51,8 @@ func (r *reader) leaveOutUnusable(payload any) {
 		}
 	}
 }
+
+var couponValueFields = []string{"discount_percent", "discount_amount", "currency"}
 
 func (r *reader) isFaultIn(name string) bool {
 	return r.code != "" && (r.field == name || strings.HasPrefix(r.field, name+"."))

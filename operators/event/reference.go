@@ -254,9 +254,9 @@ type Campaign struct {
 	Coupons bool `v:"coupons" since:"feature.Coupons" rare:"true"`
 
 	// A coupon's value as a percentage, at most 100, instead of `discount_amount`.
-	DiscountPercent state.Decimal `v:"discount_percent" privacy:"shown" since:"feature.CouponValues" rare:"true"`
+	DiscountPercent state.Decimal `v:"discount_percent" since:"feature.CouponValues" rare:"true"`
 	// A coupon's value as an amount, at most 10,000,000,000; see docs/reference/features/coupons.md#values.
-	DiscountAmount state.Decimal `v:"discount_amount" privacy:"shown" since:"feature.CouponValues" rare:"true"`
+	DiscountAmount state.Decimal `v:"discount_amount" since:"feature.CouponValues" rare:"true"`
 	// The currency of `discount_amount`; required with it.
-	Currency string `v:"currency" privacy:"shown" rules:"currency" since:"feature.CouponValues" rare:"true"`
+	Currency string `v:"currency" privacy:"kept" rules:"currency" since:"feature.CouponValues" rare:"true"`
 }
