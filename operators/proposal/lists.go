@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/worklist"
@@ -86,11 +87,18 @@ type proposalListing struct {
 // addTo lists the proposal with its stake and its answer. detail is as in toProposal.
 func (p ProposalItem) addTo(to proposalListing, at state.Time, detail string) {
 	proposal := p.toProposal(detail)
-	p.TaskQuantity, p.FromPool, p.Campaign = cmp.Or(p.TaskQuantity, p.Quantity), proposal.Line.FromPool, proposal.Line.Campaign
+	// Before that level, the items of other nodes lack the figures. One list must not mix both kinds of item.
+	hasFigures := operators.LevelOf(to.r) >= feature.ProposalFigures
+	if hasFigures {
+		p.TaskQuantity = cmp.Or(p.TaskQuantity, p.Quantity)
+		p.FromPool, p.Campaign = proposal.Line.FromPool, proposal.Line.Campaign
+	} else {
+		p.TaskQuantity = 0
+	}
 	if entry := to.worklists.FindEntry(to.r, &proposal); entry != nil {
 		line := &entry.Proposal.Line
 		p.Confidence, p.Stake, p.Currency, p.State = line.Confidence, line.Stake, line.Currency, event.ProposalOpen
-		if p.Kind == event.ProposalPriceUp || p.Kind == event.ProposalPriceDown {
+		if hasFigures && (p.Kind == event.ProposalPriceUp || p.Kind == event.ProposalPriceDown) {
 			p.Price, p.Suggested = line.Price, line.Suggested
 		}
 		if entry.Answer != nil {
@@ -103,7 +111,7 @@ func (p ProposalItem) addTo(to proposalListing, at state.Time, detail string) {
 	to.Tag("state", p.State)
 	to.Tag(operators.FilterLocation, p.Location)
 	to.Tag(operators.FilterLocation, p.From)
-	if to.figures != nil && to.IsWanted() {
+	if hasFigures && to.figures != nil && to.IsWanted() {
 		to.figures.completeItem(&p)
 	}
 	to.Show(&p)
