@@ -23,3 +23,8 @@ export const nameLocation = (id: string) => locations.get(id) ?? id;
 
 /** The employee's name, or their id if they have none or the token may not see it. */
 export const nameStaff = (id: string) => staff.get(id) ?? id;
+
+/** Names one of several choices. Names need not be unique, so a name that another choice has too gets its id. */
+export function nameChoice(id: string, choices: string[], name: (id: string) => string): string {
+  return choices.some((other) => other !== id && name(other) === name(id)) ? `${name(id)} (${id})` : name(id);
+}

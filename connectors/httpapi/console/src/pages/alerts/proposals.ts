@@ -30,7 +30,7 @@ export const mayChangeQuantity = (subject: Subject) =>
 
 export const isPriceChange = ({ kind }: { kind: string }) => kind === "price_up" || kind === "price_down";
 
-/** Until a cluster's upgrade is finished, the proposals of other nodes have only `quantity`. */
+/** Until a cluster's upgrade is finished, proposals have only `quantity`. */
 export function findTaskQuantity(proposal: Proposal): number {
   return proposal.task_quantity || (isPriceChange(proposal) || proposal.stock ? 0 : proposal.quantity);
 }

@@ -19,7 +19,7 @@
   let edited = $state.raw<Answer<"/v1/agents/{id}">>();
 </script>
 
-<Page title={t("Agent {id}", { id: nameStaff(id) })}>
+<Page title={t("Agent {id}", { id: nameStaff(id) })} about={nameStaff(id) === id ? undefined : id}>
   {#snippet actions()}
     {#if staffLink}<a class="button" href={staffLink}>{t("Show sales and alerts")}</a>{/if}
     {#if answer.value && session.hasRole("supervisor")}

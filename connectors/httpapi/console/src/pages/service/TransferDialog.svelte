@@ -1,6 +1,6 @@
 <script lang="ts">
   import { get, post, type Schemas } from "$lib/api";
-  import { nameStaff } from "$lib/names";
+  import { nameChoice, nameStaff } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { t } from "$lib/translate";
   import { writeOnce } from "$lib/write";
@@ -38,11 +38,15 @@
     </label>
     <Loaded from={targets}>
       {#snippet children({ agents, skills, more })}
+        {const ids = $derived(agents.map(({ agent }) => agent))}
         <div class="halves">
           <div role="group" aria-label={t("Agents with capacity")}>
             <strong>{t("Agents with capacity")}</strong>
             {#each agents.filter(({ agent }) => agent !== card.agent) as { agent, load, capacity } (agent)}
-              <Tick label={nameStaff(agent)} note={t("Active contacts: {load} of {capacity}", { load, capacity })}>
+              <Tick
+                label={nameChoice(agent, ids, nameStaff)}
+                note={t("Active contacts: {load} of {capacity}", { load, capacity })}
+              >
                 <input type="radio" name="target" onchange={() => (target = { to_staff: agent })} />
               </Tick>
             {:else}<p class="muted">{t("None found.")}</p>{/each}

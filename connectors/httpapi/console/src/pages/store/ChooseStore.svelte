@@ -1,6 +1,6 @@
 <script lang="ts">
   import { fetchLocationNames, searchLocations } from "$lib/lookups";
-  import { nameLocation } from "$lib/names";
+  import { nameChoice, nameLocation } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { session } from "$lib/session.svelte";
   import { t } from "$lib/translate";
@@ -31,7 +31,7 @@
       {#if found.length}
         <div class="fields padded">
           {#each found as store (store)}<button onclick={() => chosen.choose(store)}>
-              {nameLocation(store)}
+              {nameChoice(store, found, nameLocation)}
             </button>{/each}
         </div>
       {:else}<Empty text={t("No location matches.")} />{/if}
