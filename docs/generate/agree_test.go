@@ -111,6 +111,8 @@ func TestAgreeWithDecoder(t *testing.T) {
 			switch {
 			case e.Reject == nil && hasDropped && (example["type"] == "tag.read" || example["type"] == "beacon.ping"):
 				// An unreadable measurement is dropped and reported. The schema says what a sender should write.
+			case e.Reject == nil && example["type"] == "location" && strings.HasPrefix(at, ".name with"):
+				// Releases ignored a name in any form, so the decoder must not refuse one. The schema says what is stored.
 			case e.Reject == nil && strings.Contains(string(text), ":1000000001") && strings.Contains(fmt.Sprint(fault), "want string"):
 				// Seconds since 1970. Schemas keep times as strings, for the clients generated from them.
 			case e.Reject == nil && fault != nil && example["type"] == "tags.read":

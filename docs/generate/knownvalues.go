@@ -115,6 +115,8 @@ var knownValues = map[string]string{
 	"retailapi.ConditionVariable.Kind": "text number flag texts",
 	"retailapi.GuideSuggestion.Reason": "action.reason*",
 	"retailapi.LeftIdentifier.Reason":  "identity.Shared identity.Contested identity.OtherCustomer",
+	"retailapi.ReturnCheck.Reason": "order.CodeOrderUnknown order/till.CodeReceiptUnknown order/preview.Reason* " +
+		"line_unknown return_exceeds",
 }
 
 // readKnownValues returns the values of the fields in knownValues, from the source of the module at root.

@@ -236,8 +236,8 @@ func (c *Config) bindSecurityKeys(p *optionalSections) []key {
 		// The country of phone numbers without a country code, such as `CN`. It must be the same on all nodes. See
 		// docs/operate/privacy.md#set-a-phone-region.
 		{"privacy.phone_region", textVar(&c.Privacy.PhoneRegion, "", nil), false},
-		// The identifier types, such as `account`, whose values are stored encrypted and appear in the Kafka records
-		// about their customer. Give all nodes the same list. See docs/reference/features/recipients.md.
+		// The identifier types, such as `account`, whose values are stored encrypted and appear in Kafka records
+		// and on customer cards. Give all nodes the same list. See docs/reference/features/recipients.md.
 		{"privacy.recipient_types", listVar(&c.Privacy.RecipientTypes, CheckIdentifierType), false},
 		// The CA that signs the nodes' mTLS certificates. Without `peer.tls`, traffic between nodes is plain text. The
 		// files are reloaded when they change. See docs/operate/security.md#certificates-between-nodes.
