@@ -182,6 +182,9 @@ func (s *siege) forward() {
 func (s *siege) reckon() {
 	s.t.Helper()
 	s.market.close()
+	// A late order that lacks stock waits for a timer, while the cluster looks settled.
+	s.orders.end()
+	s.decided(time.Now())
 	status := s.finish(s.market.supply)
 	events, dead := accounted(s.t, &status)
 	var duplicates int64
