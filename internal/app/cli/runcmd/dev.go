@@ -66,7 +66,7 @@ docs/operate/backup.md.`,
 	cmd.Flags().Var(&f.compression, "kafka-compression", "compression of produced records: none, gzip, snappy, lz4 or zstd")
 	cmd.Flags().StringSliceVar(&f.registry.URLs, "schema-registry", nil, "`URL` of a schema registry, for topics in Avro, Protobuf or JSON Schema")
 	cmd.Flags().StringSliceVar(&f.recipientTypes, "recipient-types", nil,
-		"identifier `types`, such as email, whose values appear in Kafka records and on the customer's card")
+		"identifier `types`, such as email, whose values appear in that person's Kafka records and card")
 	cmd.Flags().StringVar(&f.durability, "durability", node.DurabilityDisk,
 		"disk: fsync the log before acknowledging; memory: fsync within 10 ms")
 	cmd.Flags().StringVar(&f.delivery, "delivery", node.ExactlyOnce,
