@@ -129,7 +129,8 @@ func (s *search) searchSegment(src *source, g *segment) {
 			at.time = 0
 		}
 		if s.byRank {
-			if at.rank = g.readRank(e); at.rank == 0 { // another tag has the hash of rankedTag
+			at.rank = g.readRank(e)
+			if at.rank == 0 { // another tag has the hash of rankedTag
 				continue
 			}
 		}
@@ -177,7 +178,8 @@ func (s *search) keepFirst() {
 	if len(s.found) < s.wanted {
 		return
 	}
-	if s.found, s.last = s.found[:s.wanted], new(s.found[s.wanted-1].position); s.isNewestFirst() {
+	s.found, s.last = s.found[:s.wanted], new(s.found[s.wanted-1].position)
+	if s.isNewestFirst() {
 		s.oldest = s.last.time
 	}
 }

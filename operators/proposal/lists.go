@@ -200,7 +200,8 @@ func (o *Catchment) Lists() []operators.List {
 	return describeProposals(func(r operators.Reader, to operators.Listing) {
 		o.searches.Each(r, "", func(_ string, d *Demand) {
 			if d.Query != "" {
-				d.addItem(r, proposalListing{to, r, &o.Worklists, nil}, ProposalItem{Kind: event.AssortmentAdd, Location: readStore(r), Query: d.Query}, 0)
+				d.addItem(r, proposalListing{to, r, &o.Worklists, nil},
+					ProposalItem{Kind: event.AssortmentAdd, Location: readStore(r), Query: d.Query}, 0)
 			}
 		})
 	})

@@ -14,9 +14,11 @@ import (
 // Lists implements [operators.Lister]. An item is the record that is in force.
 func (o *Operator) Lists() []operators.List {
 	const location = operators.FilterLocation
-	locations := listRecords(o, "locations", "Stores, warehouses and web shops", "location/", o.Locations, []string{"kind", "city", "format", "owner"},
+	locations := listRecords(o, "locations", "Stores, warehouses and web shops", "location/", o.Locations,
+		[]string{"kind", "city", "format", "owner"},
 		func(e *event.Location) []string { return []string{e.Kind, e.City, e.Format, e.Owner} })
-	staff := listRecords(o, "staff", "Employees, omitting their personal devices and cards", "staff/", o.StaffList, []string{location, "role", "manager"},
+	staff := listRecords(o, "staff", "Employees, omitting their personal devices and cards", "staff/", o.StaffList,
+		[]string{location, "role", "manager"},
 		func(e *event.Staff) []string {
 			e.Own = nil
 			return []string{e.Location, e.Role, e.Manager}
