@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zeebo/xxh3"
+
 	"anabranch.dev/engine/core/internal/duetime"
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
@@ -30,10 +32,10 @@ type conflater struct {
 	due state.Time // of the next flush, 0 for none
 
 	queue   []queuedRecord
-	latest  map[conflateKey]int // positions in queue
-	flushed int                 // queue[:flushed] has left
-	blocks  []queuedBlock       // the stored beginning of queue
-	batch   []*queuedRecord     // reused by flushRecords
+	latest  map[uint64]int  // positions in queue; see [conflater.findLatest]
+	flushed int             // queue[:flushed] has left
+	blocks  []queuedBlock   // the stored beginning of queue
+	batch   []*queuedRecord // reused by flushRecords
 
 	legacyShards []state.Shard // served shards that have legacy rows
 }
@@ -96,9 +98,21 @@ func (q *queuedRecord) conflateKey() conflateKey {
 	return conflateKey{q.shard<<32 | q.record.Port, q.round, 0, q.record.Key}
 }
 
+// findLatest returns a key's slot in the index, and the position of its latest record. The slot is the key's hash, or
+// the next number that no other key has. Every order comes here, and a map with the whole key is slower.
+func (c *conflater) findLatest(key conflateKey) (slot uint64, at int, isQueued bool) {
+	for slot = xxh3.HashString(key.key) + key.shardAndPort + (key.number+uint64(key.round))*oddMultiplier; ; slot++ {
+		if at, isQueued = c.latest[slot]; !isQueued || c.queue[at].conflateKey() == key {
+			return slot, at, isQueued
+		}
+	}
+}
+
+const oddMultiplier = 0x9e3779b97f4a7c15 // keeps consecutive numbers far apart
+
 // mayReplace reports whether a record with a number of its operator's waits in a round that still takes records.
 func (c *conflater) mayReplace(shard state.Shard, out *operators.OutPort, key string, number uint64) bool {
-	at, isQueued := c.latest[conflateKey{uint64(shard)<<32 | uint64(out.ID), 0, number, key}]
+	_, at, isQueued := c.findLatest(conflateKey{uint64(shard)<<32 | uint64(out.ID), 0, number, key})
 	return number > 0 && isQueued && at >= c.flushed && !c.isLeaving(c.queue[at].round)
 }
 
@@ -120,7 +134,7 @@ const (
 )
 
 func loadConflater(t *txn, o *outbox, timers *timers, d *decisions, due state.Time) *conflater {
-	c := &conflater{txn: t, outbox: o, timers: timers, decisions: d, due: due, latest: map[conflateKey]int{}}
+	c := &conflater{txn: t, outbox: o, timers: timers, decisions: d, due: due, latest: map[uint64]int{}}
 	c.cellOf(t.groupShard).Scan(tabConflateBlock, "", "", func(row string, v state.Visitable) bool {
 		number, _ := packing.ParseNumberKey(row)
 		from := len(c.queue)
@@ -209,11 +223,11 @@ func (c *conflater) indexQueue() {
 
 // indexRecord makes a record the latest of its key. Marking the one before spares a flush the lookup of each record.
 func (c *conflater) indexRecord(at int) {
-	key := c.queue[at].conflateKey()
-	if before, isQueued := c.latest[key]; isQueued {
+	slot, before, isQueued := c.findLatest(c.queue[at].conflateKey())
+	if isQueued {
 		c.queue[before].isReplaced = true
 	}
-	c.latest[key] = at
+	c.latest[slot] = at
 	c.queue[at].isReplaced = false
 }
 

@@ -29,8 +29,8 @@ type dispatcher struct {
 	derived Message // reused by runQueue
 	sum     Message // reused by deliverSums
 
-	lastInput *topology.Input // of the last outside event
-	lastStage *topology.Stage
+	recentInputs [32]*topology.Input // see [dispatcher.findInputOf]
+	lastStage    *topology.Stage
 }
 
 // maxCalls bounds the calls that one message causes. One more halts the group.

@@ -60,12 +60,16 @@ func (d *dispatcher) resolveEvent(e *operators.Event, fromTopic bool) (r resolve
 	return r, ""
 }
 
-// findInputOf returns the input of an event type, or nil. Events mostly come in runs of one type.
+// findInputOf returns the input of an event type, or nil. A topic has few types, so a small cache saves most lookups.
 func (d *dispatcher) findInputOf(eventType string) *topology.Input {
-	if d.lastInput == nil || d.lastInput.Type != eventType {
-		d.lastInput = d.cfg.Plan.Input(eventType)
+	if eventType == "" {
+		return nil
 	}
-	return d.lastInput
+	recent := &d.recentInputs[(3*len(eventType)+int(eventType[len(eventType)-1]))%len(d.recentInputs)]
+	if *recent == nil || (*recent).Type != eventType {
+		*recent = d.cfg.Plan.Input(eventType)
+	}
+	return *recent
 }
 
 // addressMessage makes m carry the event to its primary key.

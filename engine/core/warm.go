@@ -22,8 +22,7 @@ type warmer struct {
 	cells    []state.CellID
 	onTarget func(*operators.OutPort, string) // addTargetCells, which would be allocated for each use
 
-	input      *topology.Input // of the last event
-	stage      *topology.Stage // of that input
+	stage      *topology.Stage // of the last event
 	forecaster forecaster      // its operator, or nil
 }
 
@@ -73,8 +72,8 @@ func (w *warmer) findForecaster(e *operators.Event) bool {
 	if input == nil {
 		return false
 	}
-	if input != w.input {
-		w.input, w.stage = input, w.cfg.Plan.Stage(input.Port.Stage)
+	if w.stage == nil || w.stage.Name != input.Port.Stage {
+		w.stage = w.cfg.Plan.Stage(input.Port.Stage)
 		w.forecaster, _ = w.stage.Operator.(forecaster)
 	}
 	return w.forecaster != nil

@@ -51,6 +51,9 @@ func Translate(name string) string {
 type Zones struct {
 	known    map[string]*zone
 	isLegacy bool
+
+	lastName string // most lookups repeat the last one
+	last     *zone
 }
 
 // LocalDate is the calendar day of a time in a zone, as 2026-11-20. An empty zone is UTC, and so is an
@@ -61,10 +64,14 @@ func (z *Zones) LocalDate(zone string, t state.Time) string {
 
 // lookupZone caches only zones that exist, of which there are about 600. It returns nil for UTC.
 func (z *Zones) lookupZone(name string) *zone {
+	if name == z.lastName {
+		return z.last
+	}
 	if name == "" || name == "UTC" {
 		return nil
 	}
 	if l, known := z.known[name]; known {
+		z.lastName, z.last = name, l
 		return l
 	}
 	read := ReadZone
