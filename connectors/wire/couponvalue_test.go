@@ -1,10 +1,12 @@
 package wire
 
 import (
+	"slices"
 	"testing"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -33,5 +35,16 @@ func TestDecoderRefusesNoCampaignForItsCouponValue(t *testing.T) {
 		if lost := new(state.LevelCheck).FindLostField(got.TrimToLevel(before), before); lost != "" {
 			t.Errorf("%s would be rejected during an upgrade, for its %s", members, lost)
 		}
+	}
+}
+
+func TestCampaignDeadLetterShowsWhatReleasesShowed(t *testing.T) {
+	e := newDecoder(t).Unmarshal("", []byte(`{"id":"1","source":"s","time":"2026-11-21T09:00:00Z","type":"campaign",`+
+		`"campaign":"c","budget":"x","discount_amount":5,"currency":"EUR"}`))
+	if e.Reject == nil || !slices.Contains(e.Reject.Fields, operators.Field{Name: "currency", Value: "EUR"}) {
+		t.Errorf("reject = %+v; want its currency", e.Reject)
+	}
+	if got := ShownFields(&event.Campaign{Campaign: "c"}); len(got) != 1 {
+		t.Errorf("ShownFields = %v; want only the campaign", got)
 	}
 }

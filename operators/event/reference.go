@@ -258,5 +258,5 @@ type Campaign struct {
 	// A coupon's value as an amount, at most 10,000,000,000; see docs/reference/features/coupons.md#values.
 	DiscountAmount state.Decimal `v:"discount_amount" since:"feature.CouponValues" rare:"true"`
 	// The currency of `discount_amount`; required with it.
-	Currency string `v:"currency" privacy:"kept" rules:"currency" since:"feature.CouponValues" rare:"true"`
+	Currency string `v:"currency" privacy:"shown" rules:"currency" since:"feature.CouponValues" rare:"true"`
 }
