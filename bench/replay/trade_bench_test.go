@@ -20,7 +20,24 @@ func listTradeLoads() (loads []eventLoad) {
 	for _, load := range []eventLoad{buildPromisedLoad("decided", false), buildServedLoad(), buildCollectedLoad(), failed, known, regular} {
 		loads = append(loads, withReports(load, ",counted", counted), withReports(load, ",uncounted", event.ReportsPolicy{}))
 	}
+	loads = append(loads, buildPickupLoad())
 	return append(loads, withReports(known, ",brands", event.ReportsPolicy{CountSales: true, BrandCustomers: true}))
+}
+
+// buildPickupLoad has orders for pickup, which are only decided.
+func buildPickupLoad() eventLoad {
+	load := buildPromisedLoad("pickup", false)
+	newOrders := load.newEvents
+	load.newEvents = func() eventMaker {
+		newOrder := newOrders()
+		return func(n int) (string, state.Visitable) {
+			eventType, e := newOrder(n)
+			o := e.(*event.OrderPlaced)
+			o.Destination, o.Pickup = nil, &event.Pickup{Location: placeName(n % load.places)}
+			return eventType, e
+		}
+	}
+	return load
 }
 
 // buildCollectedLoad is [buildServedLoad] for orders that their customers collect in a store.

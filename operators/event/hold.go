@@ -135,6 +135,9 @@ type HoldRequested struct {
 	Parts    []HoldPart `v:"parts"`
 
 	Searches bool `v:"searches" since:"feature.PlaceSearch" rare:"true"` // the order will ask anew, so a refusal lists only the claimed places
+
+	// Rank saves a [HoldRanked] message. It applies to all parts, and 0 means the default rank.
+	Rank int64 `v:"rank" since:"feature.ShortfallRanks" rare:"true"`
 }
 
 // HoldAnswered ("hold.answered", resource → order). A refusal carries the current availability in

@@ -4,7 +4,8 @@ package event
 const ReservationPrefix = "reservation/"
 
 // HoldRanked ("hold.ranked", order → SKU) says how much an order would lose if a shortfall took the units of one of
-// its claims. An ordinary order never sends this message. The message is ignored if the claim has ended.
+// its claims. An order that is never picked or changed rarely sends this message; see [HoldRequested.Rank]. The
+// message is ignored if the claim has ended.
 type HoldRanked struct {
 	Order   string     `v:"order"`
 	Attempt int64      `v:"attempt"`

@@ -3437,8 +3437,11 @@ func (x *HoldRequested) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Order).Int(x.Attempt).Int(x.Round).Bool(x.Final).String(x.Resource).
 			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
-		if e.Level() >= feature.PlaceSearch && (x.Searches) {
+		if e.Level() >= feature.PlaceSearch && (x.Searches || x.Rank != 0) {
 			e.End(e.Fields(1).Bool(x.Searches))
+		}
+		if e.Level() >= feature.ShortfallRanks && (x.Rank != 0) {
+			e.End(e.Fields(1).Int(x.Rank))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Order).Int(&x.Attempt).Int(&x.Round).Bool(&x.Final).String(&x.Resource)
@@ -3446,10 +3449,16 @@ func (x *HoldRequested) Visit(v state.Visitor) {
 		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.Searches)
 		}
+		if d.Level() >= feature.ShortfallRanks && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.Rank)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(34+len(x.Order)+len(x.Resource)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
-		if b.Level() >= feature.PlaceSearch && (x.Searches) {
+		if b.Level() >= feature.PlaceSearch && (x.Searches || x.Rank != 0) {
 			b.Add(1)
+		}
+		if b.Level() >= feature.ShortfallRanks && (x.Rank != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.String("order", &x.Order)
@@ -3458,8 +3467,11 @@ func (x *HoldRequested) Visit(v state.Visitor) {
 		v.Bool("final", &x.Final)
 		v.String("resource", &x.Resource)
 		state.VisitStructs(v, "parts", &x.Parts)
-		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.Searches) {
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.Searches || x.Rank != 0) {
 			v.Bool("searches", &x.Searches)
+		}
+		if v.Level() >= feature.ShortfallRanks && state.VisitsRare(v, x.Rank != 0) {
+			v.Int("rank", &x.Rank)
 		}
 	}
 }

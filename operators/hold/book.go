@@ -170,6 +170,9 @@ func (b *Book) RequestHold(c operators.Context, r Resource, e *event.HoldRequest
 	}
 	claim := &Claim{Order: e.Order, Attempt: e.Attempt, Round: e.Round, Final: e.Final, Parts: e.Parts,
 		Searches: e.Searches && c.Level() >= feature.PlaceSearch}
+	if e.Rank != 0 {
+		claim.Ranks = rankParts(e.Parts, e.Rank)
+	}
 	closed := closedKey(e.Order, e.Attempt, e.Round)
 	if reason := b.findClosed(c, closed); reason != "" {
 		r.Answer(*claim, false, reason) // it was refused or has ended, and must not be granted now
@@ -372,8 +375,11 @@ func (p Place) appendKey(b []byte) []byte {
 }
 
 func claimKey(order string, attempt int64) string {
-	b := operators.AppendRowKey(make([]byte, 0, operators.RowKeyBytes), order)
-	return string(append(strconv.AppendInt(b, attempt, 10), 0))
+	return string(appendClaimKey(make([]byte, 0, operators.RowKeyBytes), order, attempt))
+}
+
+func appendClaimKey(b []byte, order string, attempt int64) []byte {
+	return append(strconv.AppendInt(operators.AppendRowKey(b, order), attempt, 10), 0)
 }
 
 func closedKey(order string, attempt, round int64) string {

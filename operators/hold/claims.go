@@ -7,12 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zeebo/xxh3"
-
 	"anabranch.dev/internal/lib/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/state"
 	"anabranch.dev/state/packing"
 )
 
@@ -96,6 +93,38 @@ func (s *claimStore) write(c operators.Context, key string, claim *Claim) {
 	s.many.Set(c, key, row)
 }
 
+// raiseRank raises a rank of a claim in the shared row, without unpacking the claim. The rank must be at least
+// [event.RankPicking], and the book must have no index. It reports false if the claim is not in that row, or would
+// outgrow it.
+func (s *claimStore) raiseRank(c operators.Context, order string, attempt int64, r event.HoldRank) (isDone bool) {
+	few := s.readFew(c)
+	at, from, to := few.locate(string(appendClaimKey(make([]byte, 0, operators.RowKeyBytes), order, attempt)))
+	if at < 0 {
+		return false
+	}
+	claim := few.Packed[from:to]
+	start, end, old := locatePackedRank(claim, r.Location)
+	if old >= r.Rank {
+		return true
+	}
+	entry := appendRank(make([]byte, 0, 64), r)
+	size := len(claim) - (end - start) + len(entry)
+	if size > math.MaxUint8 {
+		return false
+	}
+	var b strings.Builder // one allocation
+	b.Grow(len(few.Tags) + len(few.Packed) + len(entry))
+	b.WriteString(few.Tags[:at+1])
+	b.WriteByte(byte(size))
+	b.WriteString(few.Tags[at+tagBytes:])
+	b.WriteString(few.Packed[:from+start])
+	b.Write(entry)
+	b.WriteString(few.Packed[from+end:])
+	both := b.String()
+	s.few.Set(c, "", Claims{both[:len(few.Tags)], both[len(few.Tags):]})
+	return true
+}
+
 // maxPlainParts is how many parts a claim stores with their names. An order may have thousands of lines of one SKU.
 const maxPlainParts = 32
 
@@ -138,11 +167,12 @@ func (s *claimStore) storeFew(c operators.Context, few Claims) {
 }
 
 // Claims is the row that a resource's first claims share. They are packed, so that neither finding
-// nor adding one has to look at the others. Both fields have them in one order, the one written last at the end:
+// nor adding one has to look at the others. Both fields have them in one order, the one added last at the end:
 //
 //	in Tags     a hash of the key (1 byte) | the claim's size in Packed (1)
-//	in Packed   key | Order | State | Attempt | 2 × Round, plus 1 if Final | Number | parts, up to that size
-//	part        Line | Location | Pool | Quantity
+//	in Packed   key | Order | State | Attempt | 2 × Round, plus 1 if Final | Number | parts and ranks, up to that size
+//	part        Line | Location | Pool | Quantity, which is never 0
+//	rank        Rank | Location | empty string | 0
 //
 // A number is a uvarint of its 64 bits, and a string follows its length. Order and State are mostly empty; see [ExpandClaim].
 type Claims struct {
@@ -225,11 +255,8 @@ func (c Claims) without(key string) (rest Claims, removed bool) {
 
 func (c Claims) hasRoom() bool { return len(c.Packed) < maxPackedBytes }
 
-// with adds a claim whose key is new, unless that is too large or has ranks.
+// with adds a claim whose key is new, unless that is too large.
 func (c Claims) with(key string, claim *Claim) (all Claims, fits bool) {
-	if len(claim.Ranks) > 0 {
-		return c, false
-	}
 	b, final := packing.AppendString(make([]byte, 0, 128), key), int64(0)
 	b = packing.AppendString(packing.AppendString(b, claim.Order), claim.State)
 	if claim.Final {
@@ -239,6 +266,9 @@ func (c Claims) with(key string, claim *Claim) (all Claims, fits bool) {
 	for i := range claim.Parts {
 		p := &claim.Parts[i]
 		b = appendInt(packing.AppendString(packing.AppendString(appendInt(b, p.Line), p.Location), p.Pool), p.Quantity)
+	}
+	for _, r := range claim.Ranks {
+		b = appendRank(b, r)
 	}
 	if len(b) > math.MaxUint8 {
 		return c, false
@@ -258,101 +288,52 @@ func unpackClaim(key, fields string) Claim {
 	c := Claim{Order: r.ReadString(), State: r.ReadString(),
 		Attempt: int64(r.ReadUint()), Round: int64(r.ReadUint()), Number: int64(r.ReadUint())}
 	c.Round, c.Final = c.Round>>1, c.Round&1 == 1
+	room := new(struct { // one allocation for most claims
+		parts [1]event.HoldPart
+		ranks [1]event.HoldRank
+	})
+	c.Parts, c.Ranks = room.parts[:0], room.ranks[:0]
 	for r.HasMore() {
-		c.Parts = append(c.Parts, event.HoldPart{Line: int64(r.ReadUint()), Location: r.ReadString(), Pool: r.ReadString(),
-			Quantity: int64(r.ReadUint())})
+		number, location, pool, quantity := int64(r.ReadUint()), r.ReadString(), r.ReadString(), int64(r.ReadUint())
+		if quantity == 0 {
+			c.Ranks = append(c.Ranks, event.HoldRank{Location: location, Rank: number})
+		} else {
+			c.Parts = append(c.Parts, event.HoldPart{Line: number, Location: location, Pool: pool, Quantity: quantity})
+		}
+	}
+	if len(c.Ranks) == 0 {
+		c.Ranks = nil
 	}
 	return ExpandClaim(key, &c)
 }
 
+func appendRank(b []byte, r event.HoldRank) []byte {
+	return append(packing.AppendString(appendInt(b, r.Rank), r.Location), 0, 0)
+}
+
+// locatePackedRank returns a packed claim's rank at a location, and where that begins and ends. If there is none, it
+// returns the claim's end and 0.
+func locatePackedRank(claim, location string) (start, end int, rank int64) {
+	if claim[len(claim)-1] != 0 { // it ends with a quantity, so it has no rank
+		return len(claim), len(claim), 0
+	}
+	for range 3 { // key, order and state
+		_, end = packing.StringAt(claim, end)
+	}
+	for range 3 { // attempt, round and number
+		_, end = packing.UintAt(claim, end)
+	}
+	for end < len(claim) {
+		start = end
+		number, at := packing.UintAt(claim, start)
+		name, at := packing.StringAt(claim, at)
+		_, at = packing.StringAt(claim, at)
+		quantity, at := packing.UintAt(claim, at)
+		if end = at; quantity == 0 && name == location {
+			return start, end, int64(number)
+		}
+	}
+	return end, end, 0
+}
+
 func appendInt(b []byte, n int64) []byte { return binary.AppendUvarint(b, uint64(n)) }
-
-// Tombstones remembers that keys were used, such as those of ended claims, in one row of a
-// resource. Each shipped line leaves two, and a row of its own would cost more than the booking.
-// Their number is bounded, so the caller needs a table for those that don't fit.
-//
-// A key is known by its 64-bit hash. Keys with different lifetimes are different keys.
-type Tombstones struct {
-	table operators.Table[TombstoneList] `name:"tombstones" rows:"1" lifetime:"MaxTombstoneLifetime+TombstoneGrace"`
-}
-
-// TombstoneList is the row of [Tombstones]. Expired ones stay until it is next pruned.
-type TombstoneList struct {
-	// Packed has the keys in the order of arrival, in little endian. Items of one size are appended in
-	// place, and searched without being decoded.
-	//
-	//	hash of key and lifetime (8 bytes) | minute of log time at which it expires (4)
-	Packed []byte `v:"packed"`
-}
-
-// MostBytes implements [operators.Sized].
-func (l *TombstoneList) MostBytes() int { return len(l.Packed) + 16 }
-
-const (
-	MaxTombstones  = 128
-	pruneEvery     = 16 // tombstones in the row; it divides MaxTombstones
-	hashBytes      = 8
-	tombstoneBytes = hashBytes + 4
-	// MaxTombstoneLifetime is the longest that a tombstone can be kept.
-	MaxTombstoneLifetime = 31 * state.Day
-	// TombstoneGrace is added to each lifetime, because an event that was stamped ahead of log time
-	// stays within an age limit for longer.
-	TombstoneGrace = state.Hour
-)
-
-// Has reports whether a key was added with this lifetime, and has not expired.
-func (t *Tombstones) Has(r operators.Reader, key string, lifetime state.Time) bool {
-	row := t.table.Stored(r, "")
-	if row == nil {
-		return false
-	}
-	hash := hashTombstone(key, lifetime)
-	for rest := row.Packed; len(rest) >= tombstoneBytes; rest = rest[tombstoneBytes:] {
-		if binary.LittleEndian.Uint64(rest) == hash && expiryOf(rest) > r.LogTime() {
-			return true
-		}
-	}
-	return false
-}
-
-// Add remembers a key, and returns false if it can't. It extends the list in place: the row that it
-// replaces ends before the new key, so nobody sees that one change.
-func (t *Tombstones) Add(c operators.Context, key string, lifetime state.Time) bool {
-	if c.Level() < feature.Tombstones {
-		return false
-	}
-	row, _ := t.table.Get(c, "")
-	now, live := c.LogTime(), row.Packed
-	if len(live)%(pruneEvery*tombstoneBytes) == 0 {
-		live = dropExpired(live, now)
-	}
-	if len(live) >= MaxTombstones*tombstoneBytes {
-		return false
-	}
-	live = binary.LittleEndian.AppendUint64(slices.Grow(live, tombstoneBytes), hashTombstone(key, lifetime))
-	t.table.Set(c, "", TombstoneList{binary.LittleEndian.AppendUint32(live, uint32((now+lifetime+TombstoneGrace)/state.Minute))})
-	return true
-}
-
-// dropExpired returns a copy of the tombstones if any has expired.
-func dropExpired(packed []byte, now state.Time) []byte {
-	live := make([]byte, 0, MaxTombstones*tombstoneBytes)
-	for one := range slices.Chunk(packed, tombstoneBytes) {
-		if expiryOf(one) > now {
-			live = append(live, one...)
-		}
-	}
-	if len(live) == len(packed) {
-		return packed
-	}
-	return slices.Clone(live)
-}
-
-func hashTombstone(key string, lifetime state.Time) uint64 {
-	return xxh3.HashStringSeed(key, uint64(lifetime))
-}
-
-// expiryOf reads the expiry of the first of some packed tombstones.
-func expiryOf(packed []byte) state.Time {
-	return state.Time(binary.LittleEndian.Uint32(packed[hashBytes:])) * state.Minute
-}

@@ -21,7 +21,7 @@ import (
 
 // findRank returns the claim's rank at a location.
 func (c *Claim) findRank(location string) int64 {
-	if i := c.locateRank(location); i >= 0 {
+	if i := locateRank(c.Ranks, location); i >= 0 {
 		return c.Ranks[i].Rank
 	}
 	switch {
@@ -33,44 +33,67 @@ func (c *Claim) findRank(location string) int64 {
 	return event.RankMovable
 }
 
-func (c *Claim) locateRank(location string) int {
-	return slices.IndexFunc(c.Ranks, func(r event.HoldRank) bool { return r.Location == location })
+func locateRank(ranks []event.HoldRank, location string) int {
+	return slices.IndexFunc(ranks, func(r event.HoldRank) bool { return r.Location == location })
 }
 
-// RankHold changes the ranks of an open claim. The rank of picked units never falls, because reports of picking may
-// arrive in any order. It returns the claim's parts.
-func (b *Book) RankHold(c operators.Context, e *event.HoldRanked) []event.HoldPart {
+// keepsRank reports whether a new rank changes nothing. The rank of picked units never falls, because reports of
+// picking may arrive in any order.
+func (c *Claim) keepsRank(r event.HoldRank) bool {
+	old := c.findRank(r.Location)
+	return r.Rank == old || r.Rank < old && old >= event.RankPicking
+}
+
+// rankParts gives one rank to all locations of some parts.
+func rankParts(parts []event.HoldPart, rank int64) (ranks []event.HoldRank) {
+	for i := range parts {
+		if locateRank(ranks, parts[i].Location) < 0 {
+			ranks = append(ranks, event.HoldRank{Location: parts[i].Location, Rank: rank})
+		}
+	}
+	return ranks
+}
+
+// RankHold changes the ranks of an open claim.
+func (b *Book) RankHold(c operators.Context, e *event.HoldRanked) {
+	if len(e.Ranks) == 1 && e.Ranks[0].Rank >= event.RankPicking && !b.isIndexed(c) { // most reports of picking
+		if isDone := b.claims.raiseRank(c, e.Order, e.Attempt, e.Ranks[0]); isDone {
+			return
+		}
+	}
 	key := claimKey(e.Order, e.Attempt)
 	before, isOpen := b.claims.read(c, key)
 	if !isOpen {
-		return nil
+		return
+	}
+	changed := e.Ranks
+	if slices.ContainsFunc(changed, before.keepsRank) {
+		changed = slices.DeleteFunc(slices.Clone(changed), before.keepsRank)
+	}
+	if len(changed) == 0 {
+		return
 	}
 	claim := before
-	claim.Ranks = slices.Clone(before.Ranks)
-	changed := map[string]bool{}
-	for _, r := range e.Ranks {
-		old := claim.findRank(r.Location)
-		if r.Rank == old || r.Rank < old && old >= event.RankPicking {
-			continue
-		}
-		changed[r.Location] = true
-		if i := claim.locateRank(r.Location); i >= 0 {
-			claim.Ranks[i] = r
-		} else {
+	claim.Ranks = slices.Clip(changed)
+	for _, r := range before.Ranks {
+		if locateRank(changed, r.Location) < 0 {
 			claim.Ranks = append(claim.Ranks, r)
 		}
 	}
-	if len(changed) == 0 {
-		return claim.Parts
-	}
 	if claim.State == Decided && b.isIndexed(c) {
-		sums := slices.DeleteFunc(sumParts(nil, claim.Parts), func(s placeSum) bool { return !changed[s.at.Location] })
+		isKept := func(s placeSum) bool { return locateRank(changed, s.at.Location) < 0 }
+		sums := slices.DeleteFunc(sumParts(nil, claim.Parts), isKept)
 		for _, s := range sums {
 			b.unindexClaim(c, s.at, &before)
 		}
 		b.indexClaim(c, key, &claim, sums)
 	}
 	b.claims.write(c, key, &claim)
+}
+
+// ListParts returns the parts of a claim, or nil if it has ended.
+func (b *Book) ListParts(r operators.Reader, order string, attempt int64) []event.HoldPart {
+	claim, _ := b.claims.read(r, claimKey(order, attempt))
 	return claim.Parts
 }
 

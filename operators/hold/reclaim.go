@@ -55,7 +55,7 @@ func (b *Book) ReclaimUnits(c operators.Context, r Resource, s Shortfall, budget
 // in the index of the place.
 func (b *Book) chooseLoser(c operators.Context, r Resource, s *Shortfall, first Claim) (loser Claim, units int64) {
 	loser = first
-	isUnknown := first.Number <= s.LastOld && first.locateRank(s.At.Location) < 0
+	isUnknown := first.Number <= s.LastOld && locateRank(first.Ranks, s.At.Location) < 0
 	if lowest := first.findRank(s.At.Location); lowest != event.RankCart && (s.Elsewhere <= 0 || isUnknown) {
 		// No order is known to have a replacement, so all unpicked orders lose the same, and the newest goes first.
 		for rank := lowest + 1; rank < event.RankPicking; rank++ {

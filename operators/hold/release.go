@@ -41,6 +41,13 @@ func (b *Book) SettleHold(c operators.Context, r Resource, order string, attempt
 // removeParts removes parts from a granted or decided claim, never more than it
 // holds, and returns what it removed. A claim without parts ends.
 func (b *Book) removeParts(c operators.Context, r Resource, claim *Claim, parts []event.HoldPart) []event.HoldPart {
+	if all := claim.Parts; slices.Equal(parts, all) { // most shipments
+		for _, p := range all {
+			b.freeUnits(r, claim, Place{p.Location, p.Pool}, p.Quantity)
+		}
+		b.storeRemainder(c, claim, nil)
+		return all
+	}
 	left := slices.Clone(claim.Parts)
 	taken := b.subtractParts(r, claim, left, parts)
 	b.storeRemainder(c, claim, left)

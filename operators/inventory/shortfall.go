@@ -17,17 +17,20 @@ type FirstRank struct {
 
 // rankHold records how much an order would lose in a shortfall. It changes no shelf.
 func (o *Operator) rankHold(c operators.Context, e *event.HoldRanked) error {
-	parts := o.book.RankHold(c, e)
-	if operators.IsFoundedSince(c, feature.ShortfallRanks) {
-		return nil
-	}
-	tx := o.beginTxn(c)
-	for _, p := range parts {
-		if at := (hold.Place{Location: p.Location, Pool: p.Pool}); o.firstRanks.Stored(c, at.Key()) == nil {
-			o.firstRanks.Set(c, at.Key(), FirstRank{LastOld: tx.Marks(at).Last})
-		}
+	o.book.RankHold(c, e)
+	if !operators.IsFoundedSince(c, feature.ShortfallRanks) {
+		o.beginTxn(c).noteFirstRanks(o.book.ListParts(c, e.Order, e.Attempt))
 	}
 	return nil
+}
+
+// noteFirstRanks follows the arrival of a rank in an upgraded cluster.
+func (tx *txn) noteFirstRanks(parts []event.HoldPart) {
+	for _, p := range parts {
+		if at := (hold.Place{Location: p.Location, Pool: p.Pool}); tx.o.firstRanks.Stored(tx.c, at.Key()) == nil {
+			tx.o.firstRanks.Set(tx.c, at.Key(), FirstRank{LastOld: tx.Marks(at).Last})
+		}
+	}
 }
 
 // reclaimer revokes reservations whose units are gone.

@@ -127,7 +127,7 @@ func (d *decision) decideAttempt(a *attempt) {
 	if d.watcher.isOn() {
 		due = d.dateParts(present, expires)
 	}
-	if a.extras.Pickup != nil || a.market.AnyExcluded || a.holdsUnits() {
+	if a.holdsUnits() || a.mayRankHigher() && !d.haveRequestsRanked() {
 		d.rankClaims()
 	}
 	d.publishDecision()

@@ -68,9 +68,13 @@ func (d *decision) findReadyAtStore() state.Time {
 const deliveriesPerRow = 256
 
 func (d *decision) storeDeliveries() {
-	row := orderrow.AttemptRow(d.head.Attempt)
+	row := ""
 	for dates := range slices.Chunk(d.dates, d.shared.limits().deliveriesPerRow) {
+		if row == "" {
+			row = orderrow.AttemptRow(d.head.Attempt)
+		} else {
+			row += "+" // which sorts after the row before
+		}
 		d.deliveries.Set(d.c, row, orderrow.Deliveries{List: dates})
-		row += "+" // which sorts after it
 	}
 }

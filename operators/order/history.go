@@ -22,6 +22,8 @@ type changeLog struct {
 	Changed       operators.Out[event.OrderChanged]
 	history       operators.Table[event.OrderChanged]
 	parcelEntries operators.Table[HistoryEntry]
+
+	entries operators.Slab[event.OrderChanged] // memory that calls reuse
 }
 
 // recordChange adds an entry to the order's history.
@@ -35,7 +37,9 @@ func (cl *changeLog) recordChange(e event.OrderChanged) {
 		n, _ := countFitting(lines[:min(len(lines), changeLines)], cl.limits().changeRoom, weighChanged)
 		e.Lines, lines = lines[:n], lines[n:]
 		x.Changes++
-		cl.history.Set(cl.c, orderrow.LineRow(x.Changes), e)
+		entry := cl.entries.New()
+		*entry = e
+		cl.history.Put(cl.c, orderrow.LineRow(x.Changes), entry)
 		cl.indexEntry(&e, x)
 		if len(lines) == 0 {
 			return
@@ -95,10 +99,11 @@ func (cl *changeLog) publishChange(e event.OrderChanged) {
 		return
 	}
 	for rest := e.Lines; ; {
-		record := e
+		record := cl.entries.New()
+		*record = e
 		n, _ := countFitting(rest, cl.limits().recordRoom, weighChanged)
 		record.Lines, rest = rest[:n], rest[n:]
-		cl.Changed.Emit(cl.c, e.Order, &record)
+		cl.Changed.Emit(cl.c, e.Order, record)
 		if len(rest) == 0 {
 			return
 		}

@@ -22,6 +22,10 @@ type matcher struct {
 	removals    operators.Table[Removal]
 
 	pieces []event.Line // of the return that was matched last; see [money.TakeBack]
+
+	// Memory that calls reuse.
+	orderLines operators.Slab[orderrow.Line]
+	givenLines operators.Slab[event.Line]
 }
 
 // matchLines returns the order lines that an event names, or all, in row order, with the event's
@@ -30,8 +34,8 @@ type matcher struct {
 func (m *matcher) matchLines(p *intake.Parked) (lines []orderrow.Line, given []event.Line, err error) {
 	if len(p.Lines) == 0 {
 		n := m.rows.CountLines()
-		lines, given = make([]orderrow.Line, 0, n), make([]event.Line, 0, n)
-		for _, l := range m.rows.ListLines(make([]*orderrow.Line, 0, n)) {
+		lines, given = m.orderLines.Make(n)[:0], m.givenLines.Make(n)[:0]
+		for _, l := range m.rows.ListLines(nil) {
 			lines = append(lines, *l)
 			given = append(given, event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice})
 		}

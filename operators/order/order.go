@@ -60,6 +60,8 @@ type Order struct {
 
 	expiryTimer operators.Timer
 	interceptor Interceptor
+
+	reports operators.Slab[intake.Parked] // of picking
 }
 
 // call is what all parts of an [Order] know of the call in progress.

@@ -32,11 +32,17 @@ const (
 )
 
 func (o *Allocation) beginPicking(c operators.Context, e *event.OrderProgress) error {
-	return o.applyOrPark(c, &intake.Parked{Kind: intake.KindPicking, Location: e.Location})
+	return o.applyOrPark(c, newProgress(c, intake.KindPicking, e))
 }
 
 func (o *Allocation) finishPicking(c operators.Context, e *event.OrderProgress) error {
-	return o.applyOrPark(c, &intake.Parked{Kind: intake.KindPicked, Location: e.Location})
+	return o.applyOrPark(c, newProgress(c, intake.KindPicked, e))
+}
+
+func newProgress(c operators.Context, kind string, e *event.OrderProgress) *intake.Parked {
+	p := operators.Scratch[Order](c).reports.New()
+	p.Kind, p.Location = kind, e.Location
+	return p
 }
 
 // picking follows how far locations have got with preparing the order.
@@ -50,50 +56,47 @@ type picking struct {
 
 	consignments *consignmentBook
 	progress     operators.Table[orderrow.Progress]
+
+	pickers pickerList // of the report that is being applied
 }
 
 // applyProgress notes that locations pick their part of the order, or have it ready. News that the
 // shipment has overtaken, and news of an earlier step, changes nothing.
 func (pk *picking) applyProgress(p *intake.Parked) error {
-	newest, ready := map[string]int64{}, p.Kind == intake.KindPicked
+	ready := p.Kind == intake.KindPicked
 	x, hasArrived := pk.head.ReadExtras(), false
 	isOvertaken := x.Consigned > 0 && pk.consignments.hasSentAfter(pk.c, p.Time) // so it is no news of that parcel's arrival
 	if ready && x.Consigned > 0 && !isOvertaken {
 		hasArrived = pk.consignments.receiveGoods(pk.c, cmp.Or(p.Location, x.Store), p.Time)
 	}
 	awaitsGoods := isOvertaken || pk.rows.AwaitsSource()
-	var locations []string
-	var began state.Time // of a store that may have waited for a source: from when its time counts, or 0
-	for _, l := range pk.rows.ListLines(nil) {
-		for _, part := range l.Parts {
-			if newest[part.Location] == 0 && (p.Location == "" || p.Location == part.Location) {
-				locations = append(locations, part.Location)
-			}
-			newest[part.Location] = max(newest[part.Location], part.DecidedBy())
-			if x.Pickup.MayBeShipped() {
-				began = max(began, part.Since)
-			}
-		}
-	}
-	if len(locations) == 0 && x.Consigned > 0 && (hasArrived || pk.consignments.hasSentFrom(pk.c, p.Location)) {
+	pickers, began := pk.listPickers(p.Location)
+	if len(pickers) == 0 && x.Consigned > 0 && (hasArrived || pk.consignments.hasSentFrom(pk.c, p.Location)) {
 		return nil
 	}
-	if len(locations) == 0 && (pk.head.Reserved > 0 || !pk.rows.HasShipped()) {
+	if len(pickers) == 0 && (pk.head.Reserved > 0 || !pk.rows.HasShipped()) {
 		return operators.Rejectf(CodeNothingReserved, "nothing is reserved at %s", cmp.Or(operators.Public(p.Location), "any location"))
 	}
-	pk.rankPicked(locations, newest, ready, awaitsGoods)
 	isAccepted := false
-	for _, location := range locations {
+	for i := range pickers {
+		location, newest := pickers[i].location, pickers[i].newest
+		progress := pk.rows.ReadProgress(location)
+		rank := pk.findPickedRank(location, ready, awaitsGoods)
+		if pk.sendsRanks() && (progress.Attempt < newest || progress.Rank < rank) {
+			progress.Rank, pickers[i].raisedRank = rank, rank
+		}
 		ready := ready && !(awaitsGoods && location == x.Store) // the customer is called once, when all is there
 		callsCustomer := ready && x.Pickup != nil && !awaitsGoods
-		progress := pk.rows.ReadProgress(location)
-		if progress.Attempt >= newest[location] && (progress.Ready || !ready) {
+		if progress.Attempt >= newest && (progress.Ready || !ready) {
+			if pickers[i].raisedRank != 0 {
+				pk.progress.Set(pk.c, location, progress)
+			}
 			continue
 		}
-		isAccepted = isAccepted || progress.Attempt < newest[location]
+		isAccepted = isAccepted || progress.Attempt < newest
 		if callsCustomer && progress.ReadyAt == 0 && pk.shared.load().countsSales { // only the first call is a promise
 			pk.reporter.counter.CountReadyPickup(pk.c, pk.shared.load().policy.Allocation, p.Time, location,
-				pk.reporter.findReceipt(newest[location]))
+				pk.reporter.findReceipt(newest))
 		}
 		progress.Attempt, progress.Ready = pk.head.Attempt, ready
 		if callsCustomer && pk.level >= feature.Deadlines {
@@ -105,7 +108,7 @@ func (pk *picking) applyProgress(p *intake.Parked) error {
 			change.Change = event.ChangeReady
 		}
 		if callsCustomer && x.Consigned == 0 { // a store is not to blame for a late parcel
-			pk.reporter.observeDeadline(location, newest[location], began, p.Time)
+			pk.reporter.observeDeadline(location, newest, began, p.Time)
 		}
 		if !callsCustomer || x.Hold != nil { // the end of a hold calls them
 			pk.changes.recordChange(change)
@@ -113,6 +116,7 @@ func (pk *picking) applyProgress(p *intake.Parked) error {
 		}
 		pk.callCustomer(location, p.Time)
 	}
+	pk.rankPicked()
 	if isAccepted && x.Pickup == nil {
 		pk.watcher.noteAcceptance()
 	}

@@ -1,7 +1,7 @@
 package order
 
 import (
-	"maps"
+	"cmp"
 	"slices"
 
 	"anabranch.dev/internal/lib/feature"
@@ -29,29 +29,32 @@ func (rp *reporter) findReceipt(attempt int64) state.Time {
 
 // listHoldings groups the units of a batch by location, and sorts the locations.
 func (rp *reporter) listHoldings(u *releaseBatch) (list []counting.Holding) {
-	held := map[string]counting.Holding{}
+	locate := func(location string) (at int, isListed bool) {
+		return slices.BinarySearchFunc(list, location, func(h counting.Holding, location string) int {
+			return cmp.Compare(h.Location, location)
+		})
+	}
 	for _, l := range u.listChanged() {
 		for _, p := range l.Parts {
-			h := held[p.Location]
-			h.Location, h.Lines = p.Location, append(h.Lines, l.Line)
-			held[p.Location] = h
+			at, isListed := locate(p.Location)
+			if !isListed {
+				list = slices.Insert(list, at, counting.Holding{Location: p.Location})
+			}
+			list[at].Lines = append(list[at].Lines, l.Line)
 		}
 	}
 	for _, t := range u.attempts {
 		attempt, received := max(1, t.attempt), rp.findReceipt(t.attempt)
 		for _, l := range t.lines {
 			for _, p := range l.Parts {
-				h := held[p.Location]
+				at, _ := locate(p.Location) // a batch lists each part under both its claim and its attempt
+				h := &list[at]
 				if h.FirstAttempt == 0 || attempt < h.FirstAttempt {
 					h.FirstAttempt, h.Received = attempt, received
 				}
 				h.LastAttempt = max(h.LastAttempt, attempt)
-				held[p.Location] = h
 			}
 		}
-	}
-	for _, location := range slices.Sorted(maps.Keys(held)) {
-		list = append(list, held[location])
 	}
 	return list
 }

@@ -31,16 +31,20 @@ type rankedPart struct {
 	event.HoldRank
 }
 
-func (rk *ranker) isOn() bool {
-	return rk.level >= feature.ShortfallRanks && !rk.isQuote && !rk.head.IsReservation()
+// sendsRanks reports whether the order's claims can have other ranks than their default.
+func (o *call) sendsRanks() bool {
+	return o.level >= feature.ShortfallRanks && !o.isQuote && !o.head.IsReservation()
 }
 
 // sendRanks sends one message for each claim.
 func (rk *ranker) sendRanks(parts []rankedPart) {
-	slices.SortFunc(parts, func(a, b rankedPart) int {
-		return cmp.Or(cmp.Compare(a.sku, b.sku), cmp.Compare(a.attempt, b.attempt), cmp.Compare(a.Location, b.Location))
-	})
-	for parts = slices.Compact(parts); len(parts) > 0; {
+	if len(parts) > 1 {
+		slices.SortFunc(parts, func(a, b rankedPart) int {
+			return cmp.Or(cmp.Compare(a.sku, b.sku), cmp.Compare(a.attempt, b.attempt), cmp.Compare(a.Location, b.Location))
+		})
+		parts = slices.Compact(parts)
+	}
+	for len(parts) > 0 {
 		sku, e := parts[0].sku, rk.messages.New()
 		e.Order, e.Attempt, e.Ranks = rk.c.Key(), parts[0].attempt, rk.ranks.Make(1)[:0]
 		for ; len(parts) > 0 && parts[0].sku == sku && parts[0].attempt == e.Attempt; parts = parts[1:] {
@@ -52,7 +56,7 @@ func (rk *ranker) sendRanks(parts []rankedPart) {
 
 // rankReserved sends the ranks of the order's reserved parts. findRank returns 0 for a part that keeps its rank.
 func (rk *ranker) rankReserved(findRank func(*orderrow.ReservedPart) int64) {
-	if !rk.isOn() {
+	if !rk.sendsRanks() {
 		return
 	}
 	rk.lines = rk.rows.ListLines(rk.lines[:0])
@@ -70,30 +74,29 @@ func (rk *ranker) rankReserved(findRank func(*orderrow.ReservedPart) int64) {
 	clear(rk.lines)
 }
 
-// rankPicked follows a report that locations are picking the order, or have it ready. It sends nothing for a repeated
-// report. newest has the last attempt that gave each location units. awaitsGoods says that the store of a pickup cannot
-// call the customer yet.
-func (pk *picking) rankPicked(locations []string, newest map[string]int64, isReady, awaitsGoods bool) {
-	if !pk.ranker.isOn() {
+// findPickedRank returns the rank of the units that a location is picking, or has ready. awaitsGoods says that the
+// store of a pickup cannot call the customer yet.
+func (pk *picking) findPickedRank(location string, isReady, awaitsGoods bool) int64 {
+	switch {
+	case !isReady:
+		return event.RankPicking
+	case location == pk.head.ReadExtras().Store && !awaitsGoods:
+		return event.RankCalled
+	}
+	return event.RankPacked
+}
+
+// rankPicked sends the ranks that a report of picking has raised. It sends nothing for a repeated report.
+func (pk *picking) rankPicked() {
+	if !slices.ContainsFunc(pk.pickers.list, func(p picker) bool { return p.raisedRank != 0 }) {
 		return
 	}
-	changed := map[string]int64{}
-	for _, location := range locations {
-		rank := event.RankPacked
-		switch {
-		case !isReady:
-			rank = event.RankPicking
-		case location == pk.head.ReadExtras().Store && !awaitsGoods:
-			rank = event.RankCalled
+	pk.ranker.rankReserved(func(p *orderrow.ReservedPart) int64 {
+		if at := pk.pickers.find(p.Location); at != nil {
+			return at.raisedRank
 		}
-		if progress := pk.rows.ReadProgress(location); progress.Attempt < newest[location] || progress.Rank < rank {
-			progress.Rank, changed[location] = rank, rank
-			pk.progress.Set(pk.c, location, progress)
-		}
-	}
-	if len(changed) > 0 {
-		pk.ranker.rankReserved(func(p *orderrow.ReservedPart) int64 { return changed[p.Location] })
-	}
+		return 0
+	})
 }
 
 // rankImported ranks the reservations that an import has brought.
@@ -114,18 +117,44 @@ func findPickupRank(p *event.Pickup) int64 {
 	return event.RankTied
 }
 
+// mayRankHigher reports whether any new claim of the attempt may rank above the default.
+func (a *attempt) mayRankHigher() bool { return a.extras.Pickup != nil || a.market.AnyExcluded }
+
+// findRank returns the rank of the attempt's units of an SKU, before they are picked.
+func (a *attempt) findRank(s *skuDemand) int64 {
+	rank := findPickupRank(a.extras.Pickup)
+	if rank == event.RankMovable && a.market.IsConfined(s.SKU) {
+		return event.RankTied
+	}
+	return rank
+}
+
+// findRequestRank returns the [event.HoldRequested.Rank] of a claim on an SKU.
+func (rq *requester) findRequestRank(a *attempt, sku string) int64 {
+	if !rq.sendsRanks() {
+		return 0
+	}
+	if rank := a.findRank(a.findSKU(sku)); rank != event.RankMovable {
+		return rank
+	}
+	return 0
+}
+
+// haveRequestsRanked reports whether the requests for the decision's claims have carried their ranks. Those of round 1
+// do, unless they were sent before an upgrade.
+func (d *decision) haveRequestsRanked() bool {
+	return d.head.Round <= 1 && (d.ranker.first != nil || operators.IsFoundedSince(d.c, feature.ShortfallRanks))
+}
+
 // rankClaims ranks the units that the decision has reserved or kept.
 func (d *decision) rankClaims() {
-	if !d.ranker.isOn() {
+	if !d.ranker.sendsRanks() {
 		return
 	}
 	var parts []rankedPart
 	for i := range d.skus {
 		s := &d.skus[i]
-		rank := findPickupRank(d.extras.Pickup)
-		if rank == event.RankMovable && d.market.IsConfined(s.SKU) {
-			rank = event.RankTied
-		}
+		rank := d.findRank(s)
 		for j := range s.lines {
 			want := &s.lines[j]
 			for k := 0; k < len(want.Parts) && rank != event.RankMovable; k++ {

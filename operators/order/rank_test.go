@@ -149,3 +149,41 @@ func TestRepeatedProgressSendsNoRank(t *testing.T) {
 		n.Settle()
 	}
 }
+
+// The request of round 1 carries a pickup's rank. After a later round, the decision sends the rank in a message.
+func TestPickupOutlastsDeliveriesAfterAnyRound(t *testing.T) {
+	plan, seedsByMessage := retailPlan(t), map[bool]int{}
+	for seed := range uint64(200) {
+		n := newNetwork(plan, seed)
+		n.FoundedAt = feature.ShortfallRanks
+		n.Tell("location", &event.Location{Location: "shop"})
+		for _, sku := range []string{"A", "B"} {
+			n.Tell("stock.counted", &event.StockCounted{SKU: sku, Location: "shop", Quantity: 3})
+		}
+		n.Settle()
+		n.Tell("order.placed", newOrder("delivery", event.Line{SKU: "A", Quantity: 1}))
+		n.Settle()
+		n.Tell("reservation.placed", &event.ReservationPlaced{Reservation: "cart", Owner: "web", Channel: "own_online",
+			Expires: n.Now + state.Day, Lines: []event.Line{{Line: 1, SKU: "B", Quantity: 2}}})
+		pickup := newOrder("pickup", event.Line{SKU: "A", Quantity: 1}, event.Line{SKU: "B", Quantity: 2})
+		pickup.Pickup = &event.Pickup{Location: "shop"}
+		n.Tell("order.placed", pickup)
+		hasMessage := false
+		for n.Step() {
+			hasMessage = hasMessage || n.Waits("hold.ranked")
+		}
+		n.Settle()
+		seedsByMessage[hasMessage]++
+		n.Tell("location", &event.Location{Location: "mall"})
+		n.Tell("stock.counted", &event.StockCounted{SKU: "A", Location: "mall", Quantity: 1})
+		n.Settle()
+		n.Tell("stock.adjusted", &event.StockAdjusted{SKU: "A", Location: "shop", Quantity: -2})
+		n.Settle()
+		if l := n.line(t, "pickup", 1); l.Reserved() != 1 {
+			t.Fatalf("seed %d: the pickup has lost its unit: %+v", seed, l)
+		}
+	}
+	if len(seedsByMessage) != 2 {
+		t.Errorf("seeds with and without a rank message: %v; want both", seedsByMessage)
+	}
+}

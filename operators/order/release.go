@@ -42,6 +42,9 @@ type releaser struct {
 	places        operators.Slab[event.Part]
 	changed       operators.Slab[event.ChangedLine]
 	releasedLines operators.Slab[event.ReleasedLine]
+	claimLists    operators.Slab[claimParts]
+	attemptLists  operators.Slab[attemptLines]
+	settlements   operators.Slab[event.HoldSettled]
 }
 
 // releaseBatch collects the reserved parts that one event releases or settles, so that each claim and
@@ -79,7 +82,7 @@ func (rl *releaser) newReleaseBatch() *releaseBatch {
 // take the newest first, shipments the oldest.
 func (u *releaseBatch) takeParts(l *orderrow.Line, units int64, newest bool, fn func(p *orderrow.ReservedPart) bool) int64 {
 	before := units
-	u.taken = u.taken[:0]
+	u.taken = u.heldParts.Make(1)[:0]
 	parts := append(u.keptParts.Make(len(l.Parts))[:0], l.Parts...)
 	for k := range parts {
 		i := k
@@ -134,6 +137,9 @@ func (u *releaseBatch) claimOf(key claimKey) *claimParts {
 		}
 		u.byHold[key] = len(u.claims)
 	}
+	if u.claims == nil {
+		u.claims = u.claimLists.Make(1)[:0]
+	}
 	u.claims = append(u.claims, claimParts{key, u.heldParts.Make(1)[:0]})
 	return &u.claims[len(u.claims)-1]
 }
@@ -144,12 +150,18 @@ func (u *releaseBatch) attemptOf(attempt int64) *attemptLines {
 			return &u.attempts[i]
 		}
 	}
+	if u.attempts == nil {
+		u.attempts = u.attemptLists.Make(1)[:0]
+	}
 	u.attempts = append(u.attempts, attemptLines{attempt, u.releasedLines.Make(1)[:0]})
 	return &u.attempts[len(u.attempts)-1]
 }
 
 // releaseParts gives the parts back to their SKUs and parcels, and publishes that.
 func (u *releaseBatch) releaseParts(reason string) {
+	if len(u.claims) == 0 {
+		return
+	}
 	u.releaseClaims(reason)
 	u.shrinkParcels(reason)
 	u.publishRelease(reason)
@@ -170,9 +182,11 @@ func (u *releaseBatch) releaseClaims(reason string) {
 func (u *releaseBatch) settleParts(p *intake.Parked) {
 	for i := range u.claims {
 		k := &u.claims[i]
-		u.SettleStock.Emit(u.c, k.sku, &event.HoldSettled{
+		e := u.settlements.New()
+		*e = event.HoldSettled{
 			Order: u.c.Key(), Attempt: k.attempt, Resource: k.sku, Document: p.Document, Parts: k.parts, Time: p.Time,
-		})
+		}
+		u.SettleStock.Emit(u.c, k.sku, e)
 	}
 }
 

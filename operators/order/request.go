@@ -63,12 +63,15 @@ func askDirectly[A, E any](o *call, out operators.Out[E], row string, request *E
 	return handled
 }
 
-// sendClaim asks a resource for this round's parts.
+// sendClaim asks a resource for this round's parts. a is nil after round 1, and the request then has no rank.
 func (rq *requester) sendClaim(row string, a *attempt) {
 	r, known := rq.rows.ReadResource(row)
 	ask := event.HoldRequested{Order: rq.c.Key(), Attempt: rq.head.Attempt, Round: rq.head.Round, Final: r.Final, Resource: orderrow.ResourceOf(row)}
 	if orderrow.IsStock(row) {
 		ask.Parts, ask.Searches = rq.claimedParts(ask.Resource), r.Survey != nil
+		if a != nil && a.mayRankHigher() {
+			ask.Rank = rq.findRequestRank(a, ask.Resource)
+		}
 		rq.requestHold(rq.HoldStock, row, ask)
 		return
 	}

@@ -255,19 +255,21 @@ func (sh *shipping) recordShipment(s *shipment) error {
 		l := &shipped[i]
 		l.Excess, l.Cancelled = s.unreserved[l.Line].Excess, s.unreserved[l.Line].Cancelled
 	}
-	for _, e := range []event.OrderChanged{
-		{Change: event.ChangeShipped, Lines: shipped},
-		{Change: event.ChangeSubstituted, Lines: s.substituted},
-		{Change: event.ChangeReleased, Because: reasonElsewhere, Lines: s.elsewhere.listChanged()},
-		{Change: event.ChangeReleased, Because: reasonSubstituted, Lines: s.replaced.listChanged()},
-	} {
-		e.At, e.Document = p.Time, p.Document
-		if len(e.Lines) > 0 {
-			sh.changes.recordChange(e)
+	record := func(change, because string, lines []event.ChangedLine) {
+		if len(lines) > 0 {
+			sh.changes.recordChange(
+				event.OrderChanged{Change: change, At: p.Time, Document: p.Document, Because: because, Lines: lines})
 		}
 	}
+	record(event.ChangeShipped, "", shipped)
+	record(event.ChangeSubstituted, "", s.substituted)
+	record(event.ChangeReleased, reasonElsewhere, s.elsewhere.listChanged())
+	record(event.ChangeReleased, reasonSubstituted, s.replaced.listChanged())
 	for _, location := range s.withoutParcel {
 		sh.countParcel(s, location)
+	}
+	if len(s.removed)+len(s.added) == 0 {
+		return nil
 	}
 	return cmp.Or(
 		sh.notifier.notifyCustomer(&intake.Parked{Time: p.Time, Document: p.Document + " replaces"}, "order.cancelled", s.removed),

@@ -43,7 +43,12 @@ func (lg *shipmentLog) mayHaveShipments() bool {
 	lg.lines = lg.rows.ListLines(lg.lines[:0])
 	hasShipped := slices.ContainsFunc(lg.lines, func(l *orderrow.Line) bool { return l.Shipped > 0 })
 	clear(lg.lines)
-	return hasShipped || lg.head.ReadExtras().Changes > 0
+	x := lg.head.ReadExtras()
+	if hasShipped || x.Consigned > 0 {
+		return true
+	}
+	// Otherwise only a voided shipment can be left. From feature.Parcels on, a void gives that shipment rows.
+	return x.Changes > 0 && !operators.IsFoundedSince(lg.c, feature.Parcels)
 }
 
 // addShipment lists a shipment to the customer, or a collection.

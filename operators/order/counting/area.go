@@ -12,14 +12,11 @@ import (
 // retailer without tiers stores nothing for them.
 func (k *Counter) FindArea(c operators.Context) journal.Area {
 	h := k.Rows.Head
-	to := h.Destination
-	if x := h.Extras; x != nil {
-		if x.SalesArea != 0 {
-			return journal.Area(x.SalesArea - 1)
-		}
-		to = FindDestination(c, h, k.Writer.Locations)
+	x := h.ReadExtras()
+	if x.SalesArea != 0 {
+		return journal.Area(x.SalesArea - 1)
 	}
-	if to == nil {
+	if h.Destination == nil && x.Store == "" {
 		return 0
 	}
 	if refreshes := k.Shared.CountRefreshes(); refreshes != k.refreshes {
@@ -27,6 +24,10 @@ func (k *Counter) FindArea(c operators.Context) journal.Area {
 		k.refreshTiers(c)
 	}
 	if !k.hasTiers {
+		return 0
+	}
+	to := FindDestination(c, h, k.Writer.Locations)
+	if to == nil {
 		return 0
 	}
 	return journal.NewArea(to.Lat, to.Lon)

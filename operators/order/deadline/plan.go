@@ -28,6 +28,10 @@ type Planner struct {
 	Misses     operators.Table[Miss]
 
 	calendars calendars
+
+	// Memory that calls reuse.
+	tasks     []Task
+	deadlines operators.Slab[orderrow.Deadline]
 }
 
 // UseLevel selects the time zone rules of a feature level.
@@ -38,10 +42,13 @@ func (p *Planner) ListDeadlines(r operators.Reader, rows *orderrow.Rows) (list [
 	if p.Policy == nil || rows.Head.Reserved == 0 {
 		return nil
 	}
-	tasks := ListTasks(rows)
-	for i := range tasks {
-		tasks[i].inferSince(p.Allocation)
-		list = p.AppendDeadlines(list, r, &tasks[i])
+	p.tasks = appendTasks(p.tasks[:0], rows)
+	if len(p.tasks) > 0 {
+		list = p.deadlines.Make(len(p.tasks))[:0]
+	}
+	for i := range p.tasks {
+		p.tasks[i].inferSince(p.Allocation)
+		list = p.AppendDeadlines(list, r, &p.tasks[i])
 	}
 	return list
 }

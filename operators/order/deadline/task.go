@@ -56,10 +56,12 @@ func NewTask(h *orderrow.Head, p *orderrow.ReservedPart) Task {
 }
 
 // ListTasks returns the open tasks of a decided order, in the order of its lines. An order on hold has none.
-func ListTasks(rows *orderrow.Rows) (tasks []Task) {
+func ListTasks(rows *orderrow.Rows) []Task { return appendTasks(nil, rows) }
+
+func appendTasks(tasks []Task, rows *orderrow.Rows) []Task {
 	x := rows.Head.ReadExtras()
 	if x.Hold != nil || rows.Head.IsReservation() {
-		return nil
+		return tasks
 	}
 	type key struct {
 		location string

@@ -51,13 +51,13 @@ func (dl *DocumentLog) findHashed(c operators.Context, row string, p *Parked, co
 	if c.Level() < feature.DocumentContent {
 		return row, used
 	}
-	suffix := "#" + operators.RowNumber(content)
-	repeated := dl.Rows.Stored(c, row+suffix) != nil || used && dl.isSameParcel(c, row, p, content)
+	further := row + "#" + operators.RowNumber(content)
+	repeated := dl.Rows.Stored(c, further) != nil || used && dl.isSameParcel(c, row, p, content)
 	if !repeated && (first.Content == 0 || first.Content == content || dl.Parking.isCorrection(c, p)) {
 		return row, used
 	}
-	p.Document += suffix
-	return row + suffix, repeated
+	p.Document += further[len(row):]
+	return further, repeated
 }
 
 // RecordDocument stores an event under the row that was found for it.

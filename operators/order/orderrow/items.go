@@ -18,7 +18,12 @@ func (w *Rows) SetLine(l *Line) {
 }
 
 // ListLines appends the lines to a list, by number.
-func (w *Rows) ListLines(to []*Line) []*Line { return w.lines.appendAll(to) }
+func (w *Rows) ListLines(to []*Line) []*Line {
+	if to == nil {
+		to = w.lineLists.Make(len(w.lines.items))[:0]
+	}
+	return w.lines.appendAll(to)
+}
 
 // ScanLines visits the lines by number, until fn returns false.
 func (w *Rows) ScanLines(fn func(*Line) bool) { w.lines.scan(itemKey{}, fn) }
@@ -86,12 +91,13 @@ func (w *Rows) CopyAnswers() {
 
 // EditParts changes every reserved part.
 func (w *Rows) EditParts(change func(*ReservedPart)) {
-	for _, l := range w.CopyLines() {
-		l.Parts = slices.Clone(l.Parts)
+	for _, stored := range w.ListLines(nil) {
+		l := w.EditLine(stored.Line)
+		l.Parts = append(w.reservedParts.Make(len(l.Parts))[:0], l.Parts...)
 		for i := range l.Parts {
 			change(&l.Parts[i])
 		}
-		w.SetLine(&l)
+		w.SetLine(l)
 	}
 }
 

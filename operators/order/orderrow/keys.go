@@ -26,9 +26,27 @@ func DecisionRow(attempt int64) string {
 }
 
 // AttemptRow begins the keys of the rows that belong to one attempt.
-func AttemptRow(attempt int64) string { return intake.ZeroPad(attempt, 6) }
+func AttemptRow(attempt int64) string { return padNumber(attempt, 6) }
 
-func LineRow(line int64) string { return intake.ZeroPad(line, 10) }
+func LineRow(line int64) string { return padNumber(line, maxDigits) }
+
+const maxDigits = 10
+
+// smallNumbers saves the formatting of most row keys.
+var smallNumbers = func() (padded [16]string) {
+	for i := range padded {
+		padded[i] = intake.ZeroPad(int64(i), maxDigits)
+	}
+	return padded
+}()
+
+// padNumber is [intake.ZeroPad] for a width from 2 to maxDigits.
+func padNumber(n int64, width int) string {
+	if n >= 0 && n < int64(len(smallNumbers)) {
+		return smallNumbers[n][maxDigits-width:]
+	}
+	return intake.ZeroPad(n, width)
+}
 
 func DemandRow(sku string, line int64) string { return DemandPrefix(sku) + LineRow(line) }
 

@@ -33,6 +33,7 @@ type Rows struct {
 	// Memory that calls reuse.
 	reservedParts operators.Slab[ReservedPart]
 	smallRows     operators.Slab[smallRow]
+	lineLists     operators.Slab[*Line]
 	searchMemory  Search
 }
 

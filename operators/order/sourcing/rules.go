@@ -43,6 +43,8 @@ type ruleEvaluator struct {
 	rules    *policy.Rules
 	level    uint8
 	work     uint64 // spent so far
+
+	lastWhy string // saves building the reason again when one rule forbids many places
 }
 
 // begin presents an order to the rules, of which it must have some.
@@ -167,7 +169,10 @@ func (e *ruleEvaluator) evalRules(p *Place, rules []policy.Rule) (why string) {
 		}
 		if r.Forbid {
 			p.Added = p.Added[:added] // a forbidden offer adds no cost
-			return RulePrefix + name
+			if strings.TrimPrefix(e.lastWhy, RulePrefix) != name || name == "" {
+				e.lastWhy = RulePrefix + name
+			}
+			return e.lastWhy
 		}
 		p.Added = append(p.Added, RuleCost{Rule: name, Cost: r.Cost})
 	}
