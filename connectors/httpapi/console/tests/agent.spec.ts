@@ -188,7 +188,7 @@ test("a supervisor moves contacts among 2,000 agents, and sets their status", as
   await expect(findCard(page, "Recent orders")).toContainText("O-7");
   await clickButton(page, "Transfer contact");
   await expect(dialog).toContainText("There are more results.");
-  await dialog.getByLabel("Find an agent or a skill").fill("b-299");
+  await dialog.getByLabel("Find an agent’s id or a skill").fill("b-299");
   await dialog.getByRole("radio", { name: "b-2992" }).check();
   await clickButton(dialog, "Transfer contact");
   await expect(findRow(page, "K-1")).toContainText("b-2992");

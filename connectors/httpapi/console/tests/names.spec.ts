@@ -115,3 +115,36 @@ test("the live feed names a location that no list on the page has", async ({ pag
   await expect(findCard(page, "Order flow").getByRole("link", { name: /Upper Town/ })).toBeVisible();
   await checkView(page);
 });
+
+test("stores with the same name are told apart by their ids", async ({ page, rig }) => {
+  await signIn(page, `${await openShop(rig)}/#/store`, "admin");
+  const picker = findCard(page, "Choose your store");
+  await expect(picker.getByRole("button", { name: "Outlet" })).toHaveText(["Outlet (outlet-1)", "Outlet (outlet-2)"]);
+  await expect(picker.getByRole("button", { name: names.hill })).toHaveText(names.hill);
+  await checkView(page);
+  await clickButton(picker, "Outlet (outlet-2)");
+  await expect(picker).toBeHidden();
+  expect(await page.evaluate(() => localStorage.getItem("store"))).toBe("outlet-2");
+});
+
+test("a move and a return cannot confuse stores with the same name", async ({ page, rig }) => {
+  const url = await openShop(rig);
+  await placeOrder(url, "ALL", { sku: "cup", quantity: 30 });
+  const dialog = page.getByRole("dialog");
+  await signIn(page, `${url}/#/orders/ALL`, "admin");
+  await page.getByRole("button", { name: "Move", exact: true }).click();
+  await expect(dialog.getByLabel("Which units").getByRole("option", { name: "Outlet" })).toHaveText([
+    "Units at Outlet (outlet-1)",
+    "Units at Outlet (outlet-2)",
+  ]);
+
+  await page.goto(`${url}/#/store`);
+  await clickButton(findCard(page, "Choose your store"), names.hill);
+  await clickButton(page, "Take a return");
+  await dialog.getByLabel("Proof of purchase").selectOption("A POS receipt");
+  const soldAt = dialog.getByLabel("Sold at");
+  await soldAt.fill("outlet");
+  await expect(soldAt).toHaveJSProperty("validationMessage", "Several are called “outlet”. Choose one from the list.");
+  await soldAt.fill("outlet-2");
+  await expect(soldAt).toHaveJSProperty("validationMessage", "");
+});

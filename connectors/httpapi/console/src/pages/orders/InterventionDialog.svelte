@@ -2,7 +2,7 @@
 <script lang="ts">
   import { post } from "$lib/api";
   import { formatSentence } from "$lib/format";
-  import { nameLocation } from "$lib/names";
+  import { nameChoice, nameLocation } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { hasStatus } from "$lib/request";
   import { session } from "$lib/session.svelte";
@@ -70,6 +70,10 @@
     onclose();
     return result;
   }
+
+  function namePlace(id: string) {
+    return nameChoice(id, [...now.places, ...runnersUp.map((place) => place.location)], nameLocation);
+  }
 </script>
 
 <Dialog title={texts.submit} {onclose}>
@@ -81,7 +85,7 @@
         <div class="inline">
           <small>{t("Had stock at the last decision:")}</small>
           {#each runnersUp as { location } (location)}
-            <button type="button" onclick={() => (typed = to = location)}>{nameLocation(location)}</button>
+            <button type="button" onclick={() => (typed = to = location)}>{namePlace(location)}</button>
           {/each}
         </div>
       {/if}
@@ -94,7 +98,7 @@
             {action === "source" && now.unplacedLines ? t("Unallocated units") : t("All units")}
           </option>
           {#each now.places as place (place)}<option value={place}>
-              {t("Units at {place}", { place: nameLocation(place) })}
+              {t("Units at {place}", { place: namePlace(place) })}
             </option>{/each}
         </select>
       </label>

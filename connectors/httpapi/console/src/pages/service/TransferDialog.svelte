@@ -1,6 +1,6 @@
 <script lang="ts">
   import { get, post, type Schemas } from "$lib/api";
-  import { nameChoice, nameStaff } from "$lib/names";
+  import { nameStaff } from "$lib/names";
   import { Poll } from "$lib/poll.svelte";
   import { t } from "$lib/translate";
   import { writeOnce } from "$lib/write";
@@ -33,18 +33,17 @@
 <Dialog title={t("Transfer contact {contact}", { contact: card.contact })} {onclose}>
   <Form submit={t("Transfer contact")} run={transferContact} disabled={!target}>
     <label>
-      {t("Find an agent or a skill")}
+      {t("Find an agent’s id or a skill")}
       <input type="search" maxlength="100" bind:value={typed} oninput={() => (target = undefined)} />
     </label>
     <Loaded from={targets}>
       {#snippet children({ agents, skills, more })}
-        {const ids = $derived(agents.map(({ agent }) => agent))}
         <div class="halves">
           <div role="group" aria-label={t("Agents with capacity")}>
             <strong>{t("Agents with capacity")}</strong>
             {#each agents.filter(({ agent }) => agent !== card.agent) as { agent, load, capacity } (agent)}
               <Tick
-                label={nameChoice(agent, ids, nameStaff)}
+                label={nameStaff(agent) === agent ? agent : `${nameStaff(agent)} (${agent})`}
                 note={t("Active contacts: {load} of {capacity}", { load, capacity })}
               >
                 <input type="radio" name="target" onchange={() => (target = { to_staff: agent })} />
@@ -66,7 +65,7 @@
             {:else}<p class="muted">{t("None found.")}</p>{/each}
           </div>
         </div>
-        {#if more}<small>{t("There are more results. Type the beginning of a name.")}</small>{/if}
+        {#if more}<small>{t("There are more results. Type the beginning of an id or a skill.")}</small>{/if}
       {/snippet}
     </Loaded>
   </Form>

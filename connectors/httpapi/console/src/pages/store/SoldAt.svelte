@@ -16,12 +16,27 @@
   // A location needs no master data, so an unknown text counts as an id.
   const named = $derived((stores.value ?? []).filter((id) => nameLocation(id).toLowerCase() === text.toLowerCase()));
   $effect(() => onchoose((named.length === 1 && named[0]) || text || store));
+
+  let input = $state<HTMLInputElement>();
+  const isAmbiguous = $derived(named.length > 1 && !stores.value?.includes(text));
+  $effect(() =>
+    input?.setCustomValidity(
+      isAmbiguous ? t("Several are called “{name}”. Choose one from the list.", { name: text }) : "",
+    ),
+  );
 </script>
 
 <div>
   <label>
     {t("Sold at")}
-    <input {list} autocomplete="off" maxlength="100" placeholder={nameLocation(store)} bind:value={typed} />
+    <input
+      {list}
+      autocomplete="off"
+      maxlength="100"
+      placeholder={nameLocation(store)}
+      bind:value={typed}
+      bind:this={input}
+    />
   </label>
   <datalist id={list}>
     {#each stores.value ?? [] as id (id)}<option value={id}>{nameLocation(id)}</option>{/each}
