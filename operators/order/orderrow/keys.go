@@ -28,22 +28,22 @@ func DecisionRow(attempt int64) string {
 // AttemptRow begins the keys of the rows that belong to one attempt.
 func AttemptRow(attempt int64) string { return padNumber(attempt, 6) }
 
-func LineRow(line int64) string { return padNumber(line, maxDigits) }
+func LineRow(line int64) string { return padNumber(line, lineDigits) }
 
-const maxDigits = 10
+const lineDigits = 10
 
 // smallNumbers saves the formatting of most row keys.
 var smallNumbers = func() (padded [16]string) {
 	for i := range padded {
-		padded[i] = intake.ZeroPad(int64(i), maxDigits)
+		padded[i] = intake.ZeroPad(int64(i), lineDigits)
 	}
 	return padded
 }()
 
-// padNumber is [intake.ZeroPad] for a width from 2 to maxDigits.
+// padNumber is [intake.ZeroPad] for a width from 2 to lineDigits.
 func padNumber(n int64, width int) string {
 	if n >= 0 && n < int64(len(smallNumbers)) {
-		return smallNumbers[n][maxDigits-width:]
+		return smallNumbers[n][lineDigits-width:]
 	}
 	return intake.ZeroPad(n, width)
 }
