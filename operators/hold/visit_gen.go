@@ -209,18 +209,6 @@ func (x *Claims) Visit(v state.Visitor) {
 	}
 }
 
-func (x *TombstoneList) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Bytes(x.Packed))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Bytes(&x.Packed)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(5 + len(x.Packed))
-	} else {
-		v.Bytes("packed", &x.Packed)
-	}
-}
-
 func (x *Earmark) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Order).Int(x.Claim).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).Int(x.Lost))
@@ -247,5 +235,17 @@ func (x *IndexProgress) Visit(v state.Visitor) {
 		b.Add(5 + len(x.Next))
 	} else {
 		v.String("next", &x.Next)
+	}
+}
+
+func (x *TombstoneList) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bytes(x.Packed))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bytes(&x.Packed)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Packed))
+	} else {
+		v.Bytes("packed", &x.Packed)
 	}
 }
