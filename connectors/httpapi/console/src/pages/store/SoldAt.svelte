@@ -18,7 +18,7 @@
   $effect(() => onchoose((named.length === 1 && named[0]) || text || store));
 
   let input = $state<HTMLInputElement>();
-  const isAmbiguous = $derived(named.length > 1 && !stores.value?.includes(text));
+  const isAmbiguous = $derived(named.length > 1 && !stores.value?.some((id) => id === text));
   $effect(() =>
     input?.setCustomValidity(
       isAmbiguous ? t("Several are called “{name}”. Choose one from the list.", { name: text }) : "",
