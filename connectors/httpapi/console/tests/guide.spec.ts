@@ -225,7 +225,7 @@ async function redeemCoupon(page: Page, code: string) {
   await clickButton(dialog, "Scan with the camera");
   await expect(dialog.getByRole("alert")).toContainText("The browser may not use the camera.");
   await checkView(page);
-  await clickButton(dialog, "Stop the camera");
+  await expect(dialog.getByRole("button", { name: "Stop the camera" })).toBeHidden();
   const isCameraOn = await holdBeforeCamera(page, code);
   await clickButton(dialog, "Scan with the camera");
   await expect(dialog.getByRole("alert")).toHaveText("This coupon has been used already.");

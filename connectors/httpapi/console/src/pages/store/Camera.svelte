@@ -1,11 +1,9 @@
 <!-- @component Reads a QR code with the rear camera, which is on for as long as this is rendered. -->
 <script lang="ts">
   import { t } from "$lib/translate";
-  import Notice from "$ui/Notice.svelte";
 
-  let { onread }: { onread: (text: string) => void } = $props();
+  let { onread, onfail }: { onread: (text: string) => void; onfail: (fault: string) => void } = $props();
   const pauseMs = 150;
-  let fault = $state("");
 
   function explainFault(error: unknown): string {
     if (error instanceof DOMException && error.name === "NotAllowedError")
@@ -47,16 +45,14 @@
 
   function startCamera(video: HTMLVideoElement) {
     const ending = new AbortController();
-    readFrames(video, ending.signal).catch((error) => (fault = explainFault(error)));
+    readFrames(video, ending.signal).catch((error) => {
+      if (!ending.signal.aborted) onfail(explainFault(error));
+    });
     return () => ending.abort();
   }
 </script>
 
-{#if fault}
-  <Notice tone="bad" title={fault} />
-{:else}
-  <video muted playsinline aria-label={t("Camera picture")} {@attach startCamera}></video>
-{/if}
+<video muted playsinline aria-label={t("Camera picture")} {@attach startCamera}></video>
 
 <style>
   video {

@@ -23,6 +23,7 @@
   let typed = $state("");
   let receipt = $state("");
   let isScanning = $state(false);
+  let cameraFault = $state("");
   let coupon = $state.raw<Coupon>();
   // A scanner may put the symbology first, as in "]Q1". A Chinese keyboard may type full-width characters.
   const code = $derived(
@@ -64,6 +65,7 @@
   /** A whole code is checked at once, because not every scanner ends with Enter. */
   function oninput(event: Event) {
     typed = field.value;
+    cameraFault = "";
     coupon = undefined;
     if (code.length === codeLength && !(event as InputEvent).isComposing) field.form?.requestSubmit();
   }
@@ -75,6 +77,12 @@
 
   function toggleCamera() {
     isScanning = !isScanning;
+    cameraFault = "";
+  }
+
+  function showCameraFault(fault: string) {
+    isScanning = false;
+    cameraFault = fault;
   }
 
   async function takeScan(text: string) {
@@ -107,7 +115,8 @@
         <CameraIcon size={18} />{isScanning ? t("Stop the camera") : t("Scan with the camera")}
       </button>
     {/if}
-    {#if isScanning}<Camera onread={takeScan} />{/if}
+    {#if isScanning}<Camera onread={takeScan} onfail={showCameraFault} />{/if}
+    {#if cameraFault}<Notice tone="bad" title={cameraFault} />{/if}
     {#if coupon}
       {const value = $derived(describeValue(coupon))}
       <div role="status">
