@@ -47,12 +47,13 @@ func (a *attempt) describeOutcome(allocated, backordered, open int64) string {
 	if !a.timedOut && allocated > 0 && backordered == 0 && open == 0 {
 		return a.describeSources()
 	}
+	if !a.timedOut && allocated == 0 && backordered == 0 {
+		return a.describeFailure()
+	}
 	now, later, wanted := event.InUnits(allocated, a.market.Decimals), event.InUnits(backordered, a.market.Decimals), event.InUnits(a.market.Wanted, a.market.Decimals)
 	switch {
 	case a.timedOut:
 		return fmt.Sprintf("time is up, %d of %d units", now, wanted)
-	case allocated == 0 && backordered == 0:
-		return a.describeFailure()
 	case backordered > 0 && open > 0:
 		return fmt.Sprintf("%d of %d units now, %d when supply comes, the rest is not to be had", now, wanted, later)
 	case allocated == 0:
