@@ -255,16 +255,20 @@ func (u *uci) deductFromOrder(r *row, quantity int64) (*invoice, []map[string]an
 	return nil, nil
 }
 
+// deductFromLines takes the lines with the cancellation's price first. Otherwise the event's line number and its price
+// could name different lines.
 func deductFromLines(v *invoice, r *row, quantity int64) []map[string]any {
 	var parts []map[string]any
-	for j, line := range v.rows {
-		part := min(quantity, v.left[j])
-		if line.sku != r.sku || part == 0 {
-			continue
+	for _, needsPrice := range []bool{true, false} {
+		for j, line := range v.rows {
+			part := min(quantity, v.left[j])
+			if line.sku != r.sku || part == 0 || needsPrice && line.micros != r.micros {
+				continue
+			}
+			v.left[j] -= part
+			quantity -= part
+			parts = append(parts, map[string]any{"line": line.line, "sku": r.sku, "quantity": part, "unit_price": r.price})
 		}
-		v.left[j] -= part
-		quantity -= part
-		parts = append(parts, map[string]any{"line": line.line, "sku": r.sku, "quantity": part, "unit_price": r.price})
 	}
 	return parts
 }

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -114,5 +115,20 @@ func TestInvoicesBecomeEvents(t *testing.T) {
 	}
 	if again := script(t, Options{}); !bytes.Equal(again.Events[3].Value, s.Events[3].Value) {
 		t.Errorf("a second run differs: %s, %s", again.Events[3].Value, s.Events[3].Value)
+	}
+}
+
+func TestCancellationNamesTheLineWithItsPrice(t *testing.T) {
+	s, err := UCI(writeFile(t, `InvoiceNo,StockCode,Description,Quantity,InvoiceDate,UnitPrice,CustomerID,Country
+1,A,,1,2011-01-01 10:00:00,1.25,7.0,France
+1,A,,1,2011-01-01 10:00:00,2.50,7.0,France
+C2,A,,-1,2011-01-01 11:00:00,2.50,7.0,France
+`), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = `"document":"C2/1","lines":[{"line":2,"quantity":1,"sku":"A","unit_price":"2.50"}]`
+	if !slices.ContainsFunc(s.Events, func(e Event) bool { return bytes.Contains(e.Value, []byte(want)) }) {
+		t.Errorf("no event has %s", want)
 	}
 }
