@@ -16,6 +16,9 @@
 // survives from the one before. A leader that does not know yet that it was deposed does no
 // harm: its entries are not committed, its ranges no longer fit, and its sink is fenced.
 //
+// The time that a driver hands in must not go back. If the wall clock is set, the driver ends the
+// leadership and begins another.
+//
 // A driver repeats these steps in any order, at the latest at [Leadership.WakeAt]:
 //
 //   - pass [Intake.TakeActions] to the fetcher, and its batches to [Intake.AddBatch];

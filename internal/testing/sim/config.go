@@ -158,6 +158,13 @@ type Decoder interface {
 	Decode(alias string, r *connectors.RawRecord, emit func(operators.Event)) operators.Mark
 }
 
+// MasterDataWaiter is implemented by workloads whose later input needs their master data.
+// Timestamps alone do not order the two, because the leaders' clocks differ by seconds.
+type MasterDataWaiter interface {
+	// NoteMasterDataApplied is called after Produce whenever every group has applied all master data so far.
+	NoteMasterDataApplied()
+}
+
 // Checker checks a workload's invariants at the end of a run.
 type Checker func(f *Final) []error
 

@@ -124,7 +124,8 @@ func (w *world) crashNode(node int) {
 	}
 }
 
-// jumpClock steps the leader's clock. Log time follows it forward but never back.
+// jumpClock steps the leader's wall clock. Log time follows it forward but never back.
+// As on a real node, the step ends the leadership, and the same replica begins another with the new time.
 func (g *group) jumpClock() {
 	l := g.leader
 	if l == nil || !l.alive {
@@ -139,7 +140,12 @@ func (g *group) jumpClock() {
 	l.r.skew += by
 	g.w.maxSkew += max(by, 0)
 	g.w.tracef("g%d r%d: the clock jumps by %d us", g.id, l.r.id, by)
-	l.driveMachines()
+	l.stop()
+	if !g.retired && slices.Contains(g.listCandidates(), l.r) {
+		g.beginTerm(l.r)
+	} else {
+		g.electLeader()
+	}
 }
 
 // leapClock sometimes starts a leadership with a clock that is far ahead for a few

@@ -61,6 +61,22 @@ func (k *kafka) isReadFirst(alias string) bool {
 	return t != nil && t.first
 }
 
+// isMasterDataApplied reports whether the topics that are read first are applied to their ends, and no message
+// is on its way between groups.
+func (k *kafka) isMasterDataApplied() bool {
+	for _, p := range k.inputs {
+		if next, _ := k.appliedOffset(p); k.isReadFirst(p.partition.Topic) && next < p.end {
+			return false
+		}
+	}
+	for _, g := range k.w.groups {
+		if l := g.leader; !l.isActive() || l.r.applied < len(g.log) || l.machines.Lanes.Depth() > 0 {
+			return false
+		}
+	}
+	return true
+}
+
 func (k *kafka) findPartition(p core.Partition) *partition {
 	for _, in := range k.inputs {
 		if in.partition == p {

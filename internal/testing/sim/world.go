@@ -227,6 +227,9 @@ func (w *world) produceInputs() {
 		w.runAfter(w.randomTime(state.Second, 3*state.Second), w.healFaults)
 		return
 	}
+	if waiter, ok := w.workload.(MasterDataWaiter); ok && w.kafka.isMasterDataApplied() {
+		waiter.NoteMasterDataApplied()
+	}
 	if w.isResizing() {
 		w.countPath("input while " + w.phase())
 	}

@@ -28,6 +28,7 @@ type Orders struct {
 
 	partialOrders bool // by its policy
 	staysOpen     bool // until its pickups have expired, which takes a minute
+	isDescribed   bool // the cluster has applied its master data
 
 	agenda   []task
 	shelves  map[shelfKey]int64
@@ -109,15 +110,18 @@ func planWithEveryLevel() (*topology.Plan, error) {
 // Topics implements sim.Workload.
 func (w *Orders) Topics() []sim.Topic { return w.Load.Topics()[:3] }
 
-// Produce implements sim.Workload. Customers come once the opening stock is published, and a second after the
-// reference data, because only then are their events certain to take effect after it.
+// NoteMasterDataApplied implements sim.MasterDataWaiter.
+func (w *Orders) NoteMasterDataApplied() { w.isDescribed = true }
+
+// Produce implements sim.Workload. Customers come after a second, once the master data is applied and the opening
+// stock is published. Only then are their events certain to take effect after both.
 func (w *Orders) Produce(r *rand.Rand, now state.Time, emit func(sim.Input)) bool {
 	if w.rand, w.now, w.emit = r, now, emit; !w.opened {
 		w.opened, w.opensAt = true, now+state.Second
 		w.describeShop()
 		w.fillShelves()
 	}
-	for n := r.IntN(5); n > 0 && w.left > 0 && len(w.unseen) == 0 && now > w.opensAt; n-- {
+	for n := r.IntN(5); n > 0 && w.left > 0 && w.isDescribed && len(w.unseen) == 0 && now > w.opensAt; n-- {
 		w.left--
 		w.beginOrder()
 		if w.oneIn(5) {
