@@ -32,7 +32,7 @@ func TestReportsEqualBatchCount(t *testing.T) {
 			k := newReconciler(t, l.dev, l.sent, groups)
 			delete(k.measures, "lift") // its figures are no sums; see TestLiftCountsEveryCustomer
 			for _, name := range []string{"campaigns", "service", "guided-sales", "worth", "segment-sales",
-				"offers", "offer-groups"} {
+				"offers", "offer-groups", "reviews"} {
 				delete(k.measures, name) // they need loads of their own; see connectors/report
 			}
 			for _, name := range []string{"trade", "fulfilment", "fulfilment-by-fulfiller"} {

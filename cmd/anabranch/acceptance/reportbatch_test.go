@@ -229,6 +229,7 @@ func (b *batchCount) handOver(sale, e *batchEvent) {
 }
 
 // sumShares returns what the first lines of a sale get of its discounts, which name no SKU in this load.
+// The sum is rounded down to whole cents.
 func (e *batchEvent) sumShares(lines int) float64 {
 	var discount, first, all int64
 	for i, l := range e.Lines {
@@ -238,7 +239,7 @@ func (e *batchEvent) sumShares(lines int) float64 {
 			first = all
 		}
 	}
-	return float64(discount*10_000*first/max(1, all)) / 1e6
+	return float64(discount*first/max(1, all)) / 100
 }
 
 // credit books the lines of e by the default split.
