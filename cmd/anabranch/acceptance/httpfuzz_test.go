@@ -76,6 +76,9 @@ var eventBodies = map[string][]string{
 	"place-reservation": {contractReservation},
 	"preview-erasure":   {`{"identifiers":[{"type":"loyalty","value":"1"}]}`},
 	"check-coupon":      {`{"code":"%code","location":"riverside","order":"F-%d"}`},
+	"check-return": {
+		`{"order":"A-2","document":"r-%d","location":"riverside","lines":[{"line":1,"sku":"glasses-7","quantity":1}]}`,
+	},
 	"redeem-coupon": {
 		`{"id":"r-%d","code":"%code","location":"riverside","customer":[{"type":"loyalty","value":"1"}]}`,
 		`{"id":"r-%d","code":"OUR-OWN-%d","offline":true}`,
@@ -109,6 +112,7 @@ var eventBodies = map[string][]string{
 	"redrive-dead-letters":      {`{"code":"agent_invalid","limit":1}`},
 	"dismiss-dead-letters":      {`{"code":"return_exceeds","limit":1}`},
 	"check-policy":              {`{"name":"service","service":{"enabled":true,"capacity":3}}`},
+	"check-policy-draft":        {`{"text":"name: service\nservice:\n  capacity: 3\n"}`},
 	"check-condition":           {`{"use":"segment","when":"customer.favourites > %d","purpose":"marketing"}`},
 	"open-customer-card":        {`{"type":"loyalty","value":"served","location":"riverside"}`},
 	"record-consent":            {`{"customer":"%customer","purpose":"marketing","granted":true}`},

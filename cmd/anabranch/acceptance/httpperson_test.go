@@ -68,6 +68,8 @@ func (c *apis) useOptionalParts(f *fleet, named known) {
 		send(fmt.Sprintf(`{"id":"on-%s","type":"policy.published","name":%[1]q,%[1]q:{"enabled":true}}`, name))
 	}
 	send(`{"id":"on-1","type":"campaign","campaign":"autumn","coupons":true,"budget":9}`)
+	send(`{"id":"t-2","type":"tag","epc":"E28011606000020000000002","sku":"glasses-7"}`)
+	send(`{"id":"door","type":"reader","reader":"door","antenna":1,"location":"riverside","zone":"hall","role":"exit"}`)
 	var watch settled.Watch
 	process.WaitUntil(c.t, process.Timeout, "the policies in both groups", func() bool { return new(f.nodes[0].Status()).IsSettled(&watch, 0) })
 
@@ -77,9 +79,14 @@ func (c *apis) useOptionalParts(f *fleet, named known) {
 	send(`{"id":"to-redrive","type":"agent.status","staff":"s-3","available":true,"capacity":201}`)
 	send(`{"id":"to-preview","type":"order.placed",` + contractOrder("A-3", 1)[1:])
 	named["/v1/orders/{order}/previews"] = "A-3" // the other operations leave nothing to do with A-1
+	const paidTag = `"E28011606000020000000002"` // its way through the exit gives the store's sensors a record
+	send(`{"id":"on-6","type":"sale.completed","receipt":"R-1","channel":"own_store","location":"riverside",
+		"currency":"CNY","lines":[{"line":1,"sku":"glasses-7","quantity":1,"unit_price":"899.00","epcs":[` + paidTag + `]}]}`)
+	send(`{"id":"on-7","type":"tag.read","reader":"door","antenna":1,"rssi_dbm":-50,"epc":` + paidTag + `}`)
 	granted := c.awaitRecord(0, `{"id":"on-5","type":"coupon.claimed","campaign":"autumn","customer":[{"type":"loyalty","value":"1"}]}`, "coupon.granted")
 	more := known{"/v1/agents/{id}": "s-1", "/v1/campaigns/{campaign}": "autumn", "/v1/coupons/{coupon}": granted.Coupon,
-		"/v1/staff/{id}": "s-1", "/v1/accounts/{account}": "sales", "/v1/credits/{sale}": "order:A-2", "/v1/stock/{sku}/overview": "glasses-7"}
+		"/v1/staff/{id}": "s-1", "/v1/accounts/{account}": "sales", "/v1/credits/{sale}": "order:A-2", "/v1/stock/{sku}/overview": "glasses-7",
+		"/v1/sensors/{location}": "riverside"}
 	for path, key := range more {
 		process.WaitUntil(c.t, process.Timeout, path, func() bool {
 			return c.call(0, &request{method: "GET", url: pathOf(path, key)}).status == http.StatusOK
