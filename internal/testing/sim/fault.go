@@ -125,7 +125,7 @@ func (w *world) crashNode(node int) {
 }
 
 // jumpClock steps the leader's wall clock. Log time follows it forward but never back.
-// As on a real node, the step ends the leadership, and the same replica begins another with the new time.
+// A node ends its leadership after such a step, and begins another with the new time. Here that takes a new term.
 func (g *group) jumpClock() {
 	l := g.leader
 	if l == nil || !l.alive {
@@ -141,7 +141,7 @@ func (g *group) jumpClock() {
 	g.w.maxSkew += max(by, 0)
 	g.w.tracef("g%d r%d: the clock jumps by %d us", g.id, l.r.id, by)
 	l.stop()
-	if !g.retired && slices.Contains(g.listCandidates(), l.r) {
+	if slices.Contains(g.listCandidates(), l.r) {
 		g.beginTerm(l.r)
 	} else {
 		g.electLeader()

@@ -61,8 +61,8 @@ func (k *kafka) isReadFirst(alias string) bool {
 	return t != nil && t.first
 }
 
-// isMasterDataApplied reports whether the topics that are read first are applied to their ends, and no message
-// is on its way between groups.
+// isMasterDataApplied reports whether the topics that are read first are applied to their ends, no message
+// is on its way between groups, and no command waits. Policies are sent as commands.
 func (k *kafka) isMasterDataApplied() bool {
 	for _, p := range k.inputs {
 		if next, _ := k.appliedOffset(p); k.isReadFirst(p.partition.Topic) && next < p.end {
@@ -74,7 +74,7 @@ func (k *kafka) isMasterDataApplied() bool {
 			return false
 		}
 	}
-	return true
+	return len(k.w.clients.waiting) == 0
 }
 
 func (k *kafka) findPartition(p core.Partition) *partition {

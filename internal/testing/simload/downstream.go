@@ -34,6 +34,7 @@ func RunDownstream(cfg sim.Config) (*sim.Report, error) {
 	// The three senders share a source, so their ids begin far apart.
 	people.n = 1_000_000
 	w := &downstream{shop: newOrders(people.plan, 40), people: people, admin: Load{plan: people.plan, n: 2_000_000}, isOff: true}
+	w.shop.isDescribed = true // orders may overtake the master data, because these checks hold for any outcome
 	cfg.Calm, cfg.Republishes, cfg.Without = true, true, append(slices.Clone(cfg.Without), sim.Upgrades)
 	return sim.Run(cfg, w, w.checkTopics, checkAssertions)
 }

@@ -111,7 +111,7 @@ func planWithEveryLevel() (*topology.Plan, error) {
 func (w *Orders) Topics() []sim.Topic { return w.Load.Topics()[:3] }
 
 // NoteMasterDataApplied implements sim.MasterDataWaiter.
-func (w *Orders) NoteMasterDataApplied() { w.isDescribed = true }
+func (w *Orders) NoteMasterDataApplied() { w.isDescribed = w.opened }
 
 // Produce implements sim.Workload. Customers come after a second, once the master data is applied and the opening
 // stock is published. Only then are their events certain to take effect after both.
