@@ -25,7 +25,7 @@ func (a *adminAPI) addFailoverRoutes(r *route.Router) {
 type SwitchRequestBody struct {
 	ID     string            `json:"id" minLength:"1" maxLength:"100" doc:"any text that identifies this request; until the response has done, repeat the request to the same node"`
 	DryRun bool              `json:"dry_run,omitempty" doc:"only report what would be done"`
-	Resend []string          `json:"resend,omitempty" doc:"further output topics whose missing records are resent"`
+	Resend []string          `json:"resend,omitempty" maxLength:"249" doc:"further output topics whose missing records are resent"`
 	Starts map[string]string `json:"starts,omitempty" doc:"by input topic, where to resume instead of searching: earliest, latest, a time, or offsets such as 0:120,1:98"`
 }
 
@@ -64,7 +64,7 @@ type ComparedOutputBody struct {
 
 // GapRequestBody is the request of POST /v1/cluster/accept-gap.
 type GapRequestBody struct {
-	Topics []string `json:"topics,omitempty" doc:"input topics; default: all"`
+	Topics []string `json:"topics,omitempty" maxLength:"249" doc:"input topics; default: all"`
 	DryRun bool     `json:"dry_run,omitempty" doc:"only list the gaps"`
 }
 

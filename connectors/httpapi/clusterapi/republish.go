@@ -21,7 +21,7 @@ func (a *adminAPI) addRepublishRoutes(r *route.Router) {
 
 // RepublishRequestBody is the request of POST /v1/cluster/republish.
 type RepublishRequestBody struct {
-	Topics []string `json:"topics,omitempty" doc:"state topics; default: all that are switched on"`
+	Topics []string `json:"topics,omitempty" maxLength:"249" doc:"state topics; default: all that are switched on"`
 }
 
 // StateTopicsBody is the response of GET and POST /v1/cluster/republish.
