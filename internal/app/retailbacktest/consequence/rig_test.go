@@ -54,6 +54,9 @@ func newStory(t *testing.T, through func(*operators.Event)) *operatortest.Story 
 	if err != nil {
 		t.Fatal(err)
 	}
+	if err := story.MarkNewCluster(); err != nil { // like the cluster that replays the story's log
+		t.Fatal(err)
+	}
 	story.Through = func(e *operators.Event) error {
 		through(e)
 		return nil
