@@ -75,7 +75,7 @@ func (im *InputMover) surveyInputs(ctx context.Context, m *mirrorReader) (s inpu
 func (s *inputSurvey) checkTopics(names []string) error {
 	for _, name := range names {
 		if s.table.findTopic(name) == nil {
-			return fmt.Errorf("%s is not an input topic of this cluster", name)
+			return fmt.Errorf("%.249s is not an input topic of this cluster", name) // no Kafka topic has a longer name
 		}
 	}
 	return nil
