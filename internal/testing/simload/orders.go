@@ -29,6 +29,7 @@ type Orders struct {
 	partialOrders bool // by its policy
 	staysOpen     bool // until its pickups have expired, which takes a minute
 	isDescribed   bool // the cluster has applied its master data
+	isRacing      bool // events are sent without a delay, so that they arrive together
 
 	agenda   []task
 	shelves  map[shelfKey]int64
@@ -165,7 +166,7 @@ func (w *Orders) send(topic string, payload state.Visitable, r report) {
 	w.lastTime = max(w.now, w.lastTime+1)
 	w.reports[w.lastTime] = &r
 	var delay state.Time
-	if r.order == nil || r.order.unordered {
+	if !w.isRacing && (r.order == nil || r.order.unordered) {
 		delay = randomDelay(w.rand) / 2
 	}
 	w.sendEvent(w.emit, topic, r.kind, w.lastTime, payload, delay)

@@ -112,7 +112,7 @@ func (w *Orders) beginOrder() {
 		w.sendVersion(o, e)
 		if o.guarded {
 			w.await(func() bool { return o.decisions > 0 }, func() { w.fulfilGuarded(o, true) })
-		} else {
+		} else if !w.isRacing { // a later step could hide a wrong takeover
 			w.continueOrder(o, 1+w.rand.IntN(5))
 		}
 	}
@@ -161,7 +161,13 @@ func (w *Orders) reserveFor(o *event.OrderPlaced, guarded bool, place func()) {
 			w.versions = append(w.versions, &event.OrderPlaced{Order: reservationKey(e.Reservation), Lines: listGoods(next.Lines)})
 		case fate > 7 && !guarded && c.decision != nil && len(c.decision.Lines[0].Parts) > 0: // a till sells the goods during the checkout
 			at := shelfKey{c.decision.Lines[0].SKU, c.decision.Lines[0].Parts[0].Location}
+			w.isRacing = fate == 9
 			w.sellAtTill(at.location, at.sku, max(1, w.shelves[at]))
+			if w.isRacing { // the order takes over the reservation while the shortfall is still on its way
+				place()
+				w.isRacing = false
+				return
+			}
 		}
 		w.schedule(linger, place)
 	})

@@ -23,7 +23,7 @@ var likelySeeds = map[string]uint64{
 	"leader: a new leader forgets the pause":          47,
 	"leader: a partition is not waited for":           13,
 	"group: deposed leader reads without asking":      13,
-	"hold: a takeover gets units that were reclaimed": 7,
+	"hold: a takeover gets units that were reclaimed": 23,
 	"hold: a waiting claim gives units back":          5,
 	"allocation: no answer in time taken for a grant": 5,
 }
