@@ -18,6 +18,22 @@ type HoldRank struct {
 	Rank     int64  `v:"rank"`
 }
 
+// RankRequested ("rank.asked", SKU → order) asks for the rank of a claim that was granted before an upgrade
+// introduced ranks. A shortfall in a stock pool waits for the [RankAnswered].
+type RankRequested struct {
+	Order    string `v:"order"`
+	Attempt  int64  `v:"attempt"`
+	SKU      string `v:"sku"`
+	Location string `v:"location"`
+	Pool     string `v:"pool"`
+}
+
+// RankAnswered ("rank.answered", order → SKU) answers a [RankRequested].
+type RankAnswered struct {
+	Request RankRequested `v:"request"`
+	Ranks   []HoldRank    `v:"ranks"` // at all locations of the claim, also beyond the requested one
+}
+
 // Ranks of reserved units. A shortfall takes the lowest rank first. The numbers are stored, so they never change.
 const (
 	RankCart     int64 = 1 // of a cart or partner reservation

@@ -6847,6 +6847,33 @@ func (x *HoldRank) Visit(v state.Visitor) {
 	}
 }
 
+func (x *RankRequested) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Order).Int(x.Attempt).String(x.SKU).String(x.Location).String(x.Pool))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Order).Int(&x.Attempt).String(&x.SKU).String(&x.Location).String(&x.Pool)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29 + len(x.Order) + len(x.SKU) + len(x.Location) + len(x.Pool))
+	} else {
+		v.String("order", &x.Order)
+		v.Int("attempt", &x.Attempt)
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+	}
+}
+
+func (x *RankAnswered) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Request).Structs(e, len(x.Ranks), func(i int) state.Visitable { return &x.Ranks[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStruct(true, &x.Request).AddStructs(len(x.Ranks), func(i int) state.Visitable { return &x.Ranks[i] })
+	} else {
+		state.VisitStruct(v, "request", &x.Request)
+		state.VisitStructs(v, "ranks", &x.Ranks)
+	}
+}
+
 func (x *PlaceServed) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).String(x.Location).Bool(x.Rejected))

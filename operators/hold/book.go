@@ -149,6 +149,7 @@ func (b *Book) ListClaims(r operators.Reader, limit int64) (claims []Claim) {
 		if int64(len(claims)) >= limit {
 			return false
 		}
+		claim.Number &^= rankedFlag
 		claims = append(claims, claim)
 		return true
 	})
@@ -231,6 +232,7 @@ func (b *Book) grantClaim(c operators.Context, r Resource, claim *Claim, key str
 		}
 	}
 	claim.State, claim.Searches = Granted, false
+	claim.Number |= findRankedFlag(c)
 	if claim.Final {
 		b.markDecided(c, claim, key, sums)
 	}
@@ -240,7 +242,7 @@ func (b *Book) grantClaim(c operators.Context, r Resource, claim *Claim, key str
 
 // markDecided turns a granted claim into a reservation.
 func (b *Book) markDecided(c operators.Context, claim *Claim, key string, sums []placeSum) {
-	claim.State, claim.Number = Decided, nextNumber(sums)
+	claim.State, claim.Number = Decided, claim.Number&rankedFlag|nextNumber(sums)
 	for _, s := range sums {
 		s.marks.Undecided -= s.units
 	}

@@ -14,7 +14,8 @@
 //     granted: an order's only claim, or one of several that meet no competition.
 //  4. [Book.SettleHold] (release.go) ends the reservation when the goods ship, [Book.ReleaseHold] when
 //     the order gives them up, and [Book.ReclaimUnits] (reclaim.go) when they are no longer there. [Book.RankHold]
-//     (rank.go) records which reservations should be the last to lose their units.
+//     (rank.go) records which reservations should be the last to lose their units. Claims from before ranks
+//     existed are in unranked.go.
 //  5. [Book.MoveHold] (move.go) passes reserved units to another holder.
 //
 // How open and ended claims are stored is in claims.go.

@@ -61,12 +61,14 @@ func (b *Book) ClaimArrived(c operators.Context, r Resource, m *Earmark, at Plac
 	}
 	rest, _ := m.Without(arrived, false)
 	earlier, isOpen := b.claims.read(c, claimKey(m.Order, m.Claim))
+	flag := findRankedFlag(c)
 	if isOpen {
+		flag &= earlier.Number
 		for _, p := range earlier.Parts {
 			arrived = AddUnits(arrived, event.HoldPart{Line: p.Line, Location: p.Location, Pool: p.Pool}, p.Quantity)
 		}
 		b.closeClaim(c, r, &earlier)
 	}
-	b.AddDecided(c, r, &Claim{Order: m.Order, Attempt: m.Claim, Round: 1, Parts: arrived, Ranks: earlier.Ranks})
+	b.addDecided(c, r, &Claim{Order: m.Order, Attempt: m.Claim, Round: 1, Number: flag, Parts: arrived, Ranks: earlier.Ranks})
 	return rest
 }

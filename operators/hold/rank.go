@@ -91,12 +91,6 @@ func (b *Book) RankHold(c operators.Context, e *event.HoldRanked) {
 	b.claims.write(c, key, &claim)
 }
 
-// ListParts returns the parts of a claim, or nil if it has ended.
-func (b *Book) ListParts(r operators.Reader, order string, attempt int64) []event.HoldPart {
-	claim, _ := b.claims.read(r, claimKey(order, attempt))
-	return claim.Parts
-}
-
 // indexKey returns the row with which a decided claim enters the index of a place.
 func indexKey(c operators.Context, at Place, claim *Claim) string {
 	if c.Level() < feature.ShortfallRanks {

@@ -11,20 +11,26 @@ type Shortfall struct {
 	At        Place
 	Units     int64
 	Elsewhere int64 // how many units other locations could promise instead
-	LastOld   int64 // claims up to this number may be older than ranks, so their default rank may be too low
+
+	// Unranked is set by [Book.ReclaimUnits] if claims from before an upgrade need [Book.RankOldClaim] first.
+	// No units are taken then, and each listed claim counts against the budget.
+	Unranked []Claim
 }
 
 // ReclaimUnits takes the missing units back from the decided holds that lose least, and calls fn with each claim and
 // the parts that it has lost, last line first. At most budget claims are touched. A step of building the index uses
 // up the budget, unless it is the last step.
 //
-// It returns the rest of the budget, and the units that are still missing. With budget left, undecided holds cover
-// those units, which are reclaimed when the holds are decided.
-func (b *Book) ReclaimUnits(c operators.Context, r Resource, s Shortfall, budget int,
-	fn func(claim *Claim, lost []event.HoldPart)) (int, int64) {
+// It returns the rest of the budget, and leaves the units that are still missing in s. With budget left and no
+// unranked claims, undecided holds cover those units, which are reclaimed when the holds are decided.
+func (b *Book) ReclaimUnits(c operators.Context, r Resource, s *Shortfall, budget int,
+	fn func(claim *Claim, lost []event.HoldPart)) int {
 	isRanked := c.Level() >= feature.ShortfallRanks
 	if budget == 0 || !b.extendIndex(c) || isRanked && !b.rankOldRows(c, s.At) {
-		return 0, s.Units
+		return 0
+	}
+	if s.Unranked = b.listUnranked(c, s.At, budget); len(s.Unranked) > 0 {
+		return budget - len(s.Unranked)
 	}
 	for ; s.Units > 0 && budget > 0; budget-- {
 		key := firstClaim(c, b.decided, s.At)
@@ -33,7 +39,7 @@ func (b *Book) ReclaimUnits(c operators.Context, r Resource, s Shortfall, budget
 		}
 		claim, units := b.readDecided(c, key), s.Units
 		if isRanked {
-			claim, units = b.chooseLoser(c, r, &s, claim)
+			claim, units = b.chooseLoser(c, r, s, claim)
 		}
 		if units <= 0 {
 			break
@@ -48,15 +54,14 @@ func (b *Book) ReclaimUnits(c operators.Context, r Resource, s Shortfall, budget
 		}
 		fn(&before, lost)
 	}
-	return budget, s.Units
+	return budget
 }
 
 // chooseLoser returns the claim that loses units next, and the most units that it may lose. first is the first claim
 // in the index of the place.
 func (b *Book) chooseLoser(c operators.Context, r Resource, s *Shortfall, first Claim) (loser Claim, units int64) {
 	loser = first
-	isUnknown := first.Number <= s.LastOld && locateRank(first.Ranks, s.At.Location) < 0
-	if lowest := first.findRank(s.At.Location); lowest != event.RankCart && (s.Elsewhere <= 0 || isUnknown) {
+	if lowest := first.findRank(s.At.Location); lowest != event.RankCart && s.Elsewhere <= 0 {
 		// No order is known to have a replacement, so all unpicked orders lose the same, and the newest goes first.
 		for rank := lowest + 1; rank < event.RankPicking; rank++ {
 			if _, p := operators.Seek(c, b.decided, string(appendRankPrefix(s.At, rank)), ""); p != nil {

@@ -210,9 +210,6 @@ func (o *Operator) requestHold(c operators.Context, e *event.HoldRequested) erro
 	if err := o.book.RequestHold(c, tx, &ask); err != nil {
 		return err
 	}
-	if e.Rank != 0 && !operators.IsFoundedSince(c, feature.ShortfallRanks) {
-		tx.noteFirstRanks(ask.Parts)
-	}
 	return tx.commit()
 }
 

@@ -9,28 +9,10 @@ import (
 	"anabranch.dev/operators/hold"
 )
 
-// FirstRank is kept for each shelf of an upgraded cluster at which an order has sent a rank. Orders sent no ranks before
-// the upgrade, so an earlier claim without a rank may be that of a ready pickup.
-type FirstRank struct {
-	LastOld int64 `v:"last_old"` // the number of the shelf's last claim at that time
-}
-
 // rankHold records how much an order would lose in a shortfall. It changes no shelf.
 func (o *Operator) rankHold(c operators.Context, e *event.HoldRanked) error {
 	o.book.RankHold(c, e)
-	if !operators.IsFoundedSince(c, feature.ShortfallRanks) {
-		o.beginTxn(c).noteFirstRanks(o.book.ListParts(c, e.Order, e.Attempt))
-	}
 	return nil
-}
-
-// noteFirstRanks follows the arrival of a rank in an upgraded cluster.
-func (tx *txn) noteFirstRanks(parts []event.HoldPart) {
-	for _, p := range parts {
-		if at := (hold.Place{Location: p.Location, Pool: p.Pool}); tx.o.firstRanks.Stored(tx.c, at.Key()) == nil {
-			tx.o.firstRanks.Set(tx.c, at.Key(), FirstRank{LastOld: tx.Marks(at).Last})
-		}
-	}
 }
 
 // reclaimer revokes reservations whose units are gone.
@@ -45,7 +27,7 @@ const stepReclaimed = 32
 // reclaimShortfalls takes reservations back where less is on hand than is reserved.
 func (rc reclaimer) reclaimShortfalls() {
 	for i := 0; i < len(rc.shelves); i++ {
-		if row := &rc.shelves[i].row; row.Marks.Reserved > row.OnHand {
+		if sh := rc.shelves[i]; sh.row.Marks.Reserved > sh.row.OnHand || sh.before.Marks.Reserved > sh.before.OnHand {
 			rc.reclaimShelves()
 			return
 		}
@@ -60,17 +42,24 @@ func (rc reclaimer) reclaimShelves() {
 	}
 	for i := 0; i < len(rc.shelves); i++ {
 		sh := rc.shelves[i]
-		short := sh.row.Marks.Reserved - sh.row.OnHand
-		if short <= 0 {
+		s := hold.Shortfall{At: sh.at, Units: sh.row.Marks.Reserved - sh.row.OnHand}
+		if s.Units <= 0 {
+			rc.endRankWait(sh)
 			continue
 		}
-		s := hold.Shortfall{At: sh.at, Units: short}
-		if budget > 0 && isRanked {
-			first, _ := rc.o.firstRanks.Get(rc.c, sh.at.Key())
-			s.Elsewhere, s.LastOld = rc.countElsewhere(sh.at.Location, short), first.LastOld
+		if rc.continueRankWait(sh) {
+			continue
 		}
-		if budget, short = rc.o.book.ReclaimUnits(rc.c, rc.txn, s, budget, noteLoss); budget == 0 && short > 0 {
+		if budget > 0 && isRanked {
+			s.Elsewhere = rc.countElsewhere(sh.at.Location, s.Units)
+		}
+		switch budget = rc.o.book.ReclaimUnits(rc.c, rc.txn, &s, budget, noteLoss); {
+		case len(s.Unranked) > 0:
+			rc.requestRanks(sh, s.Unranked)
+		case budget == 0 && s.Units > 0:
 			sh.unfinished = true
+		default:
+			rc.endRankWait(sh)
 		}
 	}
 	if isRanked { // the order that loses most gets the first chance of a replacement
@@ -116,7 +105,9 @@ func (rc reclaimer) countElsewhere(location string, wanted int64) (units int64) 
 	return min(units, wanted)
 }
 
-// mayStayOverbooked reports whether a shelf's shortfall may wait for its undecided holds; see [hold.Book.ReclaimUnits].
+// mayStayOverbooked reports whether a shelf's shortfall may wait for its undecided holds, or for ranks;
+// see [hold.Book.ReclaimUnits].
 func (rc reclaimer) mayStayOverbooked(s *Shelf) bool {
-	return rc.c.Level() >= feature.ShortfallRanks && s.Marks.Reserved-s.Marks.Undecided <= s.OnHand
+	return rc.c.Level() >= feature.ShortfallRanks &&
+		(s.Marks.Reserved-s.Marks.Undecided <= s.OnHand || rc.o.awaitsRanks(rc.c, s.place()))
 }

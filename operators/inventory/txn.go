@@ -65,6 +65,7 @@ type shelf struct {
 	sold       int64  // in this call, less returns
 	sameDemand bool   // the call goes on with a sale that was counted
 	unfinished bool   // waiting claims or a shortfall are left for another call
+	hasGotRank bool   // the call is an order's answer to a [event.RankRequested]
 	isRemarked bool   // its mark of unseen units may have changed, and with it its ATP
 
 	counted   bool  // in this call

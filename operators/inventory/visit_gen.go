@@ -52,6 +52,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.LevelDeleted = operators.Emits[operators.Tombstone](d, "stock.level_deleted")
 	o.LevelDeleted.Sink = &operators.Sink{Topic: "stock-levels"}
 	o.LevelDeleted.Since = feature.StateTopics
+	o.AskRank = operators.Emits[event.RankRequested](d, "rank.asked")
+	o.AskRank.Since = feature.ShortfallRanks
 	o.Counted = operators.On(d, operators.InputType[event.StockCounted](), o.countStock)
 	o.Counted.Source = &operators.Source{Topic: "stock", Key: func(v state.Visitable) string { e := v.(*event.StockCounted); return e.SKU }}
 	o.Received = operators.On(d, operators.InputType[event.StockReceived](), o.receiveStock)
@@ -144,7 +146,9 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.styleEnquiries = operators.Keeps[StyleEnquiry](d, "style_enquiries", operators.Lifetime(styleEnquiryKept))
 	o.HoldRanked = operators.On(d, "hold.ranked", o.rankHold)
 	o.HoldRanked.Since = feature.ShortfallRanks
-	o.firstRanks = operators.Keeps[FirstRank](d, "first_ranks", operators.MaxRows(MaxShelves))
+	o.RankAnswered = operators.On(d, "rank.answered", o.takeRank)
+	o.RankAnswered.Since = feature.ShortfallRanks
+	o.rankWaits = operators.Keeps[RankWait](d, "rank_waits", operators.MaxRows(MaxShelves))
 	o.parcels = operators.Keeps[ParcelLink](d, "parcel_links", operators.Lifetime(TransferKept))
 	o.parcelArrivals = operators.Keeps[ParcelArrival](d, "parcel_arrivals", operators.Lifetime(MovementsKept))
 	o.strayReceipts = operators.Keeps[StrayReceipt](d, "stray_receipts", operators.Lifetime(TransferKept))
@@ -1361,15 +1365,16 @@ func (x *TransferEnds) Visit(v state.Visitor) {
 	}
 }
 
-func (x *FirstRank) Visit(v state.Visitor) {
+func (x *RankWait) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Int(x.LastOld))
+		e.End(e.Fields(2).Int(x.Open).Int(int64(x.RetryAt)))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Int(&x.LastOld)
+		d.Fields(2).Int(&x.Open).Int((*int64)(&x.RetryAt))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(9)
+		b.Add(18)
 	} else {
-		v.Int("last_old", &x.LastOld)
+		v.Int("open", &x.Open)
+		v.Time("retry_at", &x.RetryAt)
 	}
 }
 

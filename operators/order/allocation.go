@@ -67,7 +67,9 @@ type Allocation struct {
 	consigned operators.Table[consignedGoods]         `name:"consigned" lifetime:"Lifetime"`
 
 	// For shortfalls.
-	RankStock operators.Out[event.HoldRanked] `name:"hold.ranked" since:"feature.ShortfallRanks"`
+	RankStock  operators.Out[event.HoldRanked]   `name:"hold.ranked" since:"feature.ShortfallRanks"`
+	RankAsked  operators.In[event.RankRequested] `name:"rank.asked" call:"answerRank" answer:"AnswerRank" refuse:"refuseRank" since:"feature.ShortfallRanks"`
+	AnswerRank operators.Out[event.RankAnswered] `name:"rank.answered" since:"feature.ShortfallRanks"` // key SKU
 
 	// With the capacities.
 	CapacityAnswered operators.In[event.AvailabilityAnswered]   `name:"capacity.answered" call:"takeCapacityAnswer"`

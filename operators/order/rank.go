@@ -76,11 +76,11 @@ func (rk *ranker) rankReserved(findRank func(*orderrow.ReservedPart) int64) {
 
 // findPickedRank returns the rank of the units that a location is picking, or has ready. awaitsGoods says that the
 // store of a pickup cannot call the customer yet.
-func (pk *picking) findPickedRank(location string, isReady, awaitsGoods bool) int64 {
+func (o *call) findPickedRank(location string, isReady, awaitsGoods bool) int64 {
 	switch {
 	case !isReady:
 		return event.RankPicking
-	case location == pk.head.ReadExtras().Store && !awaitsGoods:
+	case location == o.head.ReadExtras().Store && !awaitsGoods:
 		return event.RankCalled
 	}
 	return event.RankPacked

@@ -45,6 +45,8 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Consign.Since = feature.ShipToStore
 	o.RankStock = operators.Emits[event.HoldRanked](d, "hold.ranked")
 	o.RankStock.Since = feature.ShortfallRanks
+	o.AnswerRank = operators.Emits[event.RankAnswered](d, "rank.answered")
+	o.AnswerRank.Since = feature.ShortfallRanks
 	o.AskCapacity = operators.Emits[event.AvailabilityRequested](d, "capacity.asked")
 	o.HoldCapacity = operators.Emits[event.HoldRequested](d, "capacity.hold.asked")
 	o.DecideCapacity = operators.Emits[event.HoldDecided](d, "capacity.hold.decided")
@@ -135,6 +137,8 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.BackorderSupplied = operators.On(d, "backorder.ready", o.handleSupply)
 	o.Deletions = operators.Reads[reference.Deletion](d, "deleted_locations")
 	o.consigned = operators.Keeps[consignedGoods](d, "consigned", operators.Lifetime(Lifetime))
+	o.RankAsked = operators.OnRequest(d, "rank.asked", o.answerRank, o.AnswerRank, refuseRank)
+	o.RankAsked.Since = feature.ShortfallRanks
 	o.CapacityAnswered = operators.On(d, "capacity.answered", o.takeCapacityAnswer)
 	o.CapacityHeld = operators.On(d, "capacity.hold.answered", o.takeCapacityHold)
 	o.ReturnMatched = operators.On(d, "return.matched", o.bookMatchedReturn)

@@ -102,7 +102,7 @@ func checkSKU(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 			vs.addf(CodeMarks, sku, "%s/%s: %d reserved of which %d undecided; claims hold %d and %d",
 				s.Location, s.Pool, s.Marks.Reserved, s.Marks.Undecided, reserved[at], undecided[at])
 		}
-		if decided := s.Marks.Reserved - s.Marks.Undecided; decided > s.OnHand {
+		if decided := s.Marks.Reserved - s.Marks.Undecided; decided > s.OnHand && !awaitsRank(c, at, quiet) {
 			vs.addf(CodeOversell, sku, "%s/%s: %d reserved for decided orders, %d on hand", s.Location, s.Pool, decided, s.OnHand)
 		}
 	}
@@ -121,6 +121,15 @@ func checkSKU(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 				a.OnHand, a.InTransit, onHand, inTransit)
 		}
 	})
+}
+
+// awaitsRank reports whether a shortfall at a place still needs the ranks of claims from before an upgrade.
+// An open request does not excuse a quiet cluster, which awaits no answer.
+func awaitsRank(c *cell, at hold.Place, quiet bool) (isWaiting bool) {
+	forEachRow(c, "rank_waits", func(key string, wait *inventory.RankWait) {
+		isWaiting = isWaiting || key == at.Key() && !(quiet && wait.Open > 0)
+	})
+	return isWaiting
 }
 
 func forEachClaim(c *cell, fn func(claim hold.Claim)) {

@@ -136,12 +136,14 @@ func (s *stages) connectHolds(b *topology.Builder) {
 	topology.Connect(b, s.allocation.SettleStock, s.inventory.HoldSettled)
 	topology.Connect(b, s.allocation.MoveStock, s.inventory.HoldMoved)
 	topology.Connect(b, s.allocation.RankStock, s.inventory.HoldRanked)
+	topology.Connect(b, s.allocation.AnswerRank, s.inventory.RankAnswered)
 	topology.Connect(b, s.allocation.Consign, s.inventory.Consigned)
 	topology.Connect(b, s.allocation.AskBackorder, s.inventory.BackorderAsked)
 	topology.Connect(b, s.inventory.Answered, s.allocation.StockAnswered)
 	topology.Connect(b, s.inventory.HoldAnswered, s.allocation.StockHeld)
 	// Stock must not hold back the order's event clock, which serves its output and its customer.
 	topology.Connect(b, s.inventory.Shortfall, s.allocation.Shortfall, aside)
+	topology.Connect(b, s.inventory.AskRank, s.allocation.RankAsked, aside)
 	topology.Connect(b, s.inventory.BackorderReady, s.allocation.BackorderSupplied, aside)
 
 	topology.Connect(b, s.allocation.AskCapacity, s.capacity.Asked)

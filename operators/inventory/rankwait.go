@@ -1,0 +1,82 @@
+package inventory
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
+	"anabranch.dev/state"
+)
+
+// RankWait exists while a shelf's shortfall finds out the ranks of claims from before an upgrade.
+// Until then, the shelf has more units reserved than on hand.
+type RankWait struct {
+	Open    int64      `v:"open"`     // requests without an answer; 0 until the next step sends more
+	RetryAt state.Time `v:"retry_at"` // when those requests are repeated
+}
+
+// rankRetry is needed because a recovery of the order's group can lose a request or its answer.
+const rankRetry = state.Minute
+
+// requestRanks asks orders for the ranks of old claims. An answer leaves further requests to the next step, so that one
+// event cannot cause a request for every claim of the shelf.
+func (rc reclaimer) requestRanks(sh *shelf, claims []hold.Claim) {
+	if sh.hasGotRank {
+		sh.unfinished = true
+		return
+	}
+	for _, claim := range claims {
+		rc.o.AskRank.Emit(rc.c, claim.Order, &event.RankRequested{
+			Order: claim.Order, Attempt: claim.Attempt, SKU: rc.c.Key(), Location: sh.at.Location, Pool: sh.at.Pool,
+		})
+	}
+	wait := RankWait{Open: int64(len(claims)), RetryAt: rc.c.LogTime() + rankRetry}
+	rc.o.rankWaits.Set(rc.c, sh.at.Key(), wait)
+	rc.o.resumeSteps.Set(rc.c, sh.at.Key(), wait.RetryAt)
+}
+
+// takeRank continues the shortfall that has asked for the rank.
+func (o *Operator) takeRank(c operators.Context, e *event.RankAnswered) error {
+	o.book.RankOldClaim(c, e)
+	at := hold.Place{Location: e.Request.Location, Pool: e.Request.Pool}
+	wait, isWaiting := o.rankWaits.Get(c, at.Key())
+	if !isWaiting {
+		return nil
+	}
+	wait.Open = max(0, wait.Open-1)
+	o.rankWaits.Set(c, at.Key(), wait)
+	tx := o.beginTxn(c)
+	tx.loadShelf(at).hasGotRank = true
+	return tx.commit()
+}
+
+// continueRankWait reports whether the shelf's shortfall still waits for answers.
+func (rc reclaimer) continueRankWait(sh *shelf) bool {
+	if !rc.o.rankWaits.HasRows(rc.c) {
+		return false
+	}
+	wait, _ := rc.o.rankWaits.Get(rc.c, sh.at.Key())
+	if wait.Open == 0 || wait.RetryAt <= rc.c.LogTime() {
+		return false
+	}
+	rc.o.resumeSteps.Set(rc.c, sh.at.Key(), wait.RetryAt) // other work on the shelf may have used up the timer
+	return true
+}
+
+// endRankWait leaves the timer of the retry, which then finds nothing to do.
+func (rc reclaimer) endRankWait(sh *shelf) {
+	if rc.o.awaitsRanks(rc.c, sh.at) {
+		rc.o.rankWaits.Delete(rc.c, sh.at.Key())
+	}
+}
+
+func (o *Operator) awaitsRanks(r operators.Reader, at hold.Place) bool {
+	return o.rankWaits.HasRows(r) && o.rankWaits.Stored(r, at.Key()) != nil
+}
+
+// anticipateShortfall publishes a waiting shelf as it will be. The units are certain to be taken back, and only the
+// losing orders are still open.
+func (o *Operator) anticipateShortfall(r operators.Reader, level *event.StockLevel) {
+	if level.Reserved > level.OnHand && o.awaitsRanks(r, hold.Place{Location: level.Location, Pool: level.Pool}) {
+		level.Reserved = level.OnHand
+	}
+}
