@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/topology/retail"
 )
 
@@ -19,6 +21,9 @@ type ChainConfig struct {
 	SKUs     int
 	MaxLines int     // of an order
 	Lookups  float64 // a second, for half of the time
+
+	// SplitSearchBudget replaces that of the default allocation policy, unless it is 0.
+	SplitSearchBudget int64
 }
 
 // smallChain is the number of stores that a large chain is compared with.
@@ -31,6 +36,7 @@ func (c *ChainConfig) Validate() error {
 	faults.addIf(c.SKUs < 1 || c.SKUs > 100_000, "skus is %d; want 1 to 100,000", c.SKUs)
 	faults.addIf(c.MaxLines < 1, "max-lines is %d; want 1 or more", c.MaxLines)
 	faults.addIf(c.Lookups <= 0 || c.Lookups > 1e5, "lookups is %g; want more than 0, up to 100,000 a second", c.Lookups)
+	faults.addIf(c.SplitSearchBudget < 0, "split-search-budget is %d; want 0 or more", c.SplitSearchBudget)
 	return errors.Join(append(faults, c.Config.Validate())...)
 }
 
@@ -88,9 +94,10 @@ func Chain(ctx context.Context, cfg ChainConfig, progress io.Writer) (*Report, e
 // chainRun is the state of the run in one chain.
 type chainRun struct {
 	*memoryRun
-	result     *ChainResult
-	lookupRate float64
-	load       *chainGenerator
+	result      *ChainResult
+	lookupRate  float64
+	splitBudget int64
+	load        *chainGenerator
 
 	front       *storefront
 	tally       chainTally
@@ -107,7 +114,8 @@ func newChainRun(cfg ChainConfig, folder string, result *ChainResult, progress i
 	orders := cfg.totalEvents()
 	r := &chainRun{memoryRun: newMemoryRun(cfg.Config, progress, retail.TopicReference, retail.TopicStock, retail.TopicSales),
 		result: result, lookupRate: cfg.Lookups, load: newChainGenerator(result.Stores, cfg.SKUs, orders, cfg.MaxLines),
-		decided: newDeliveryCounter(orders, cfg.tamper), orders: newLatencyMeter(cfg.warmupEvents(), orders)}
+		decided: newDeliveryCounter(orders, cfg.tamper), orders: newLatencyMeter(cfg.warmupEvents(), orders),
+		splitBudget: cfg.SplitSearchBudget}
 	r.kafka.delivered = func(out *connectors.OutRecord) {
 		switch {
 		case out.Topic == r.topics[retail.TopicAllocations] && r.tally.keepIfFirst(out.Value):
@@ -181,9 +189,22 @@ func (r *chainRun) generateEvents() schedule {
 	return s
 }
 
+// publishSplitBudget publishes the default allocation policy with the run's budget, if the run has one.
+func (r *chainRun) publishSplitBudget(ctx context.Context) error {
+	if r.splitBudget == 0 {
+		return nil
+	}
+	p := policy.Default(policy.NameAllocation).Allocation
+	p.SplitSearchBudget = r.splitBudget
+	return r.publishPolicy(ctx, &event.PolicyPublished{Name: policy.NameAllocation, Allocation: p})
+}
+
 func (r *chainRun) measureChain(ctx context.Context, report *Report) error {
 	if err := r.openStores(ctx); err != nil {
 		return err
+	}
+	if err := r.publishSplitBudget(ctx); err != nil {
+		return fmt.Errorf("set the split search budget to %d: %w", r.splitBudget, err)
 	}
 	// The orders must not pay for writing and indexing the opening stock.
 	if err := finishDeferredWork(ctx, r.cluster); err != nil {

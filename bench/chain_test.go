@@ -3,6 +3,7 @@ package bench
 import (
 	"fmt"
 	"io"
+	"strings"
 	"testing"
 )
 
@@ -23,6 +24,14 @@ func TestChainMeasuresBothChains(t *testing.T) {
 			c.Lines < 150 || c.UnfilledLines > 0 {
 			t.Errorf("result = %+v; want all of it measured, and each line filled", c)
 		}
+	}
+}
+
+// Only the policy's validation knows the largest budget, so its rejection shows that the budget is published.
+func TestChainPublishesSplitSearchBudget(t *testing.T) {
+	cfg := ChainConfig{Config: smallConfig(1), Stores: 8, SKUs: 1, MaxLines: 1, Lookups: 1, SplitSearchBudget: 1 << 40}
+	if _, err := Chain(t.Context(), cfg, io.Discard); err == nil || !strings.Contains(err.Error(), "policy was not taken") {
+		t.Errorf("Chain() with a budget of %d = %v; want the policy rejected", cfg.SplitSearchBudget, err)
 	}
 }
 

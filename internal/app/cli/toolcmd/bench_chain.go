@@ -33,6 +33,8 @@ is no broker. The exit code is 1 if stock is oversold or a decision is lost or d
 	cmd.Flags().IntVar(&cfg.SKUs, "skus", 1000, "products")
 	cmd.Flags().IntVar(&cfg.MaxLines, "max-lines", 250, "larger orders are cut to this many lines")
 	cmd.Flags().Float64Var(&cfg.Lookups, "lookups", 200, "lookups per second, while they run")
+	cmd.Flags().Int64Var(&cfg.SplitSearchBudget, "split-search-budget", 0,
+		"the allocation policy's split_search_budget; 1 is the lowest, and 0 keeps the default")
 	addHotMemoryFlag(cmd, &cfg.Config, 2048)
 	return bindBenchmark(cmd, f, &cfg, bench.Chain)
 }
