@@ -6,6 +6,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -21,7 +22,7 @@ import (
 )
 
 type config struct {
-	latency                      bool
+	latency, printsJSON          bool
 	peers                        []string
 	rounds, orders, rate, people int
 	queries                      []string // of NEXMark, which then runs instead of orders
@@ -50,7 +51,9 @@ func main() {
 func parseFlags() *config {
 	var c config
 	flags := flag.NewFlagSet("peers throughput|latency", flag.ExitOnError)
-	peers := flags.String("peers", "anabranch,streams,flink,floor", "whom to run; ratios are of the first to each")
+	peers := flags.String("peers", "anabranch,streams,flink,floor",
+		"whom to run, by name or by the path of an Anabranch binary; ratios are of the first to each")
+	flags.BoolVar(&c.printsJSON, "json", false, "print each peer's runs as JSON, instead of the medians")
 	flags.IntVar(&c.rounds, "rounds", 3, "runs of each peer")
 	flags.IntVar(&c.orders, "orders", 0, "orders of a run (default 300000 for throughput, those of 30 seconds for latency)")
 	flags.IntVar(&c.rate, "rate", 1000, "orders per second, for latency")
@@ -75,7 +78,7 @@ func comparePeers(ctx context.Context, c *config) (err error) {
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(c.dir)) }()
 	for _, peer := range c.peers {
-		fmt.Println("building", peer)
+		fmt.Fprintln(os.Stderr, "building", peer)
 		if err := c.buildPeer(ctx, peer); err != nil {
 			return fmt.Errorf("build %s: %w", peer, err)
 		}
@@ -110,9 +113,13 @@ func (c *config) runRounds(ctx context.Context) error {
 			if err != nil {
 				return fmt.Errorf("round %d: %s: %w", round, peer, err)
 			}
-			fmt.Printf("round %d: %-9s %9.1f %s %9.1f %s  %+v\n", round, peer, got[0], units[0], got[1], units[1], v)
+			fmt.Fprintf(os.Stderr, "round %d: %-9s %9.1f %s %9.1f %s  %+v\n",
+				round, peer, got[0], units[0], got[1], units[1], v)
 			figures[i][0], figures[i][1] = append(figures[i][0], got[0]), append(figures[i][1], got[1])
 		}
+	}
+	if c.printsJSON {
+		return json.NewEncoder(os.Stdout).Encode(c.listRuns(figures))
 	}
 	table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintf(table, "\nmedians\t%s\t%s ÷ it\t%s\t%[2]s ÷ it\t\n", units[0], c.peers[0], units[1])
@@ -121,6 +128,22 @@ func (c *config) runRounds(ctx context.Context) error {
 		fmt.Fprintf(table, "%s\t%.1f\t%.2f\t%.1f\t%.2f\t\n", peer, a, quantile(figures[0][0], 0.5)/a, b, quantile(figures[0][1], 0.5)/b)
 	}
 	return table.Flush()
+}
+
+// listRuns returns each peer's figures in the order of the rounds.
+func (c *config) listRuns(figures [][2][]float64) map[string][]map[string]float64 {
+	keys := [2]string{"orders_per_second", "orders_per_cpu_second"}
+	if c.latency {
+		keys = [2]string{"p50_ms", "p99_ms"}
+	}
+	runs := map[string][]map[string]float64{}
+	for i, peer := range c.peers {
+		for round := range c.rounds {
+			run := map[string]float64{keys[0]: figures[i][0][round], keys[1]: figures[i][1][round]}
+			runs[peer] = append(runs[peer], run)
+		}
+	}
+	return runs
 }
 
 // quantile sorts values and interpolates between the two nearest.

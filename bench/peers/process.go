@@ -18,6 +18,9 @@ var javaSources embed.FS
 
 var javaClasses = map[string]string{"streams": "Streams", "flink": "Flink"}
 
+// isBinary reports whether a peer is the path of an Anabranch binary, such as that of an earlier release.
+func isBinary(peer string) bool { return strings.Contains(peer, "/") }
+
 func (c *config) buildPeer(ctx context.Context, peer string) error {
 	out, program, class := filepath.Join(c.dir, peer), "anabranch.dev/cmd/anabranch", javaClasses[peer]
 	if c.queries != nil {
@@ -26,6 +29,9 @@ func (c *config) buildPeer(ctx context.Context, peer string) error {
 	switch {
 	case peer == "floor": // it is this program
 		return nil
+	case isBinary(peer):
+		_, err := exec.LookPath(peer)
+		return err
 	case peer == "anabranch":
 		return runTool(ctx, "go", "build", "-o", out, program)
 	case javaClasses[peer] == "":
@@ -51,11 +57,14 @@ func runTool(ctx context.Context, name string, args ...string) error {
 // peerCommand is the command line of a peer whose topics begin with name and whose state is in dir.
 func (c *config) peerCommand(peer, name, dir string) ([]string, error) {
 	built := filepath.Join(c.dir, peer)
-	switch peer {
-	case "floor":
+	if isBinary(peer) {
+		built = peer
+	}
+	switch {
+	case peer == "floor":
 		self, err := os.Executable()
 		return []string{self, "floor", c.broker, name}, err
-	case "anabranch":
+	case peer == "anabranch" || isBinary(peer):
 		path := dir + ".yaml"
 		return []string{built, "serve", "--config", path}, c.writeNodeConfig(path, name, dir)
 	}
