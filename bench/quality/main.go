@@ -4,6 +4,7 @@
 //	go run ./bench/quality [-people 20000] [-seed 1] [-crowd 10] [-examples 0]
 //	go run ./bench/quality -store [-part exits|counts|visits] [-seed 1] [-examples 0]
 //	go run ./bench/quality -offers [-part usual|groups|swap|low|estimate] [-level current|previous] [-seed 1]
+//	go run ./bench/quality -headlines [-people 20000] [-seed 1] [-crowd 10]
 //
 // population.go generates the people, and shopping.go their events. evidence.go decides whom those events keep
 // apart, and score.go computes the figures.
@@ -29,6 +30,7 @@ const usage = `usage: quality [-people N] [-seed N] [-crowd N] [-examples N]
        quality -store [-part exits|counts|visits] [-seed N] [-examples N]
        quality -offers [-part usual|groups|swap|low|estimate] [-level current|previous] [-seed N] [-seeds N]
        quality -offers -export -part usual|groups|swap|low [-seed N]
+       quality -headlines [-people N] [-seed N] [-crowd N]
 A population needs at least 1 person and a crowd of at least 2.
 The estimate needs at least 1 seed, and the current level.`
 
@@ -44,6 +46,7 @@ type options struct {
 	seed                           uint64
 	part, level                    string
 	isStore, isOffers, isExport    bool
+	isHeadlines                    bool
 }
 
 // offerLevels are the feature levels for each value of -level.
@@ -65,6 +68,7 @@ func main() {
 	flag.StringVar(&o.level, "level", "", "with -offers, run only the current or the previous feature level")
 	flag.IntVar(&o.seeds, "seeds", estimateSeeds, "with -offers, the number of seeds for the estimate, from -seed on")
 	flag.BoolVar(&o.isExport, "export", false, "with -offers, only print the customers and triggers of -part as JSON")
+	flag.BoolVar(&o.isHeadlines, "headlines", false, "print the main figures of all three benchmarks as JSON")
 	flag.Parse()
 	if flag.NArg() > 0 || !o.isValid() {
 		fmt.Fprintln(os.Stderr, usage)
@@ -80,6 +84,8 @@ func (o *options) isValid() bool {
 	switch {
 	case o.people < 1 || o.crowd < 2 || o.examples < 0 || o.seeds < 1:
 		return false
+	case o.isHeadlines:
+		return !o.isStore && !o.isOffers && !o.isExport && o.part == "" && o.level == "" && o.examples == 0
 	case o.isOffers:
 		isScenario := findOfferScenario(o.part) != nil
 		isPartValid := isScenario || !o.isExport && (o.part == "" || o.part == partEstimate && o.level != "previous")
@@ -94,6 +100,8 @@ func (o *options) runBenchmark() error {
 	var r report
 	var err error
 	switch {
+	case o.isHeadlines:
+		return reportHeadlines(os.Stdout, o.seed, o.people, o.crowd)
 	case o.isExport:
 		return findOfferScenario(o.part).exportAudience(os.Stdout, o.seed)
 	case o.isOffers:
