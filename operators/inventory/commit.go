@@ -135,7 +135,9 @@ func (tx *txn) serveQueues() {
 		}
 	}
 	for _, sh := range tx.shelves[reclaimed:] {
-		sh.unfinished = sh.unfinished || sh.before.isOverbooked() && tx.c.Level() >= feature.SteppedShortfalls
+		if sh.before.isOverbooked() && tx.c.Level() >= feature.SteppedShortfalls && !(reclaimer{tx}).continueRankWait(sh) {
+			sh.unfinished = true
+		}
 	}
 }
 

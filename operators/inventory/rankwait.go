@@ -21,7 +21,7 @@ const rankRetry = state.Minute
 // event cannot cause a request for every claim of the shelf.
 func (rc reclaimer) requestRanks(sh *shelf, claims []hold.Claim) {
 	if sh.hasGotRank {
-		sh.unfinished = true
+		rc.postponeRequests(sh)
 		return
 	}
 	for _, claim := range claims {
@@ -32,6 +32,12 @@ func (rc reclaimer) requestRanks(sh *shelf, claims []hold.Claim) {
 	wait := RankWait{Open: int64(len(claims)), RetryAt: rc.c.LogTime() + rankRetry}
 	rc.o.rankWaits.Set(rc.c, sh.at.Key(), wait)
 	rc.o.resumeSteps.Set(rc.c, sh.at.Key(), wait.RetryAt)
+}
+
+// postponeRequests lets the shelf wait for the next step.
+func (rc reclaimer) postponeRequests(sh *shelf) {
+	rc.o.rankWaits.Set(rc.c, sh.at.Key(), RankWait{})
+	sh.unfinished = true
 }
 
 // takeRank continues the shortfall that has asked for the rank.

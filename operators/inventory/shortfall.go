@@ -37,6 +37,7 @@ func (rc reclaimer) reclaimShortfalls() {
 func (rc reclaimer) reclaimShelves() {
 	budget, isRanked := limitsOf(rc.c).reclaimed, rc.c.Level() >= feature.ShortfallRanks
 	var found []*event.ShortfallFound
+	needsRanks := false
 	noteLoss := func(claim *hold.Claim, parts []event.HoldPart) {
 		found = append(found, rc.describeShortfall(claim, parts))
 	}
@@ -55,7 +56,10 @@ func (rc reclaimer) reclaimShelves() {
 		}
 		switch budget = rc.o.book.ReclaimUnits(rc.c, rc.txn, &s, budget, noteLoss); {
 		case len(s.Unranked) > 0:
+			needsRanks = true
 			rc.requestRanks(sh, s.Unranked)
+		case budget == 0 && s.Units > 0 && needsRanks: // another shelf's requests have used up the budget
+			rc.postponeRequests(sh)
 		case budget == 0 && s.Units > 0:
 			sh.unfinished = true
 		default:

@@ -27,6 +27,13 @@ func refuseRank(e *event.RankRequested, _ string) (key string, answer *event.Ran
 // listOldRanks derives the ranks of a claim from the order's rows.
 func (rk *ranker) listOldRanks(sku string, attempt int64) (ranks []event.HoldRank) {
 	isPicked := map[string]bool{} // by location
+	for _, d := range rk.rows.ListDemands(nil, sku) { // a decision that is under way holds only unpicked units
+		for _, p := range d.Held {
+			if p.Attempt == attempt {
+				isPicked[p.Location] = false
+			}
+		}
+	}
 	for _, l := range rk.rows.ListLines(nil) {
 		for _, p := range l.Parts {
 			if l.SKU == sku && p.Attempt == attempt {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/lib/feature"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
@@ -248,5 +249,40 @@ func TestLostRankRequestIsRepeated(t *testing.T) {
 	n.verify(t, 1, orders...)
 	if l := n.line(t, "O3", 1); l.Reserved() != 0 {
 		t.Fatalf("the newest order has kept its unit: %+v", l)
+	}
+}
+
+// An old delivery becomes a pickup at the same store. It keeps its units during that decision, and its rank protects them.
+func TestOldOrderIsRankedWhileItIsSourcedAgain(t *testing.T) {
+	plan := buildPlan(t)
+	for seed := range uint64(40) {
+		random, other := rand.New(rand.NewPCG(seed, 1)), fmt.Sprint("B", seed)
+		s := newShelfStory(t, plan, feature.ShortfallRanks-1, 4, 2)
+		tell(t, s.rig, "stock.counted", &event.StockCounted{SKU: other, Location: "shop", Quantity: 1})
+		s.place("delivery", false)
+		order := newOrder("pickup", event.Line{SKU: "A", Quantity: 1}, event.Line{SKU: other, Quantity: 1})
+		tell(t, s.rig, "order.placed", order)
+		s.stockMall(1)
+		s.upgrade()
+
+		s.rig.Slow(true)
+		var records []*operators.Record
+		// deliverUntil delivers messages in random order, until an order has a record of a type.
+		deliverUntil := func(key, recordType string) {
+			for !slices.ContainsFunc(records, func(r *operators.Record) bool { return r.Key == key && r.Type == recordType }) {
+				effects, isDelivered, err := s.rig.Deliver(random.IntN)
+				if err != nil || !isDelivered {
+					t.Fatalf("seed %d: %s gets no %s (error: %v)", seed, key, recordType, err)
+				}
+				records = append(records, effects.Records...)
+			}
+		}
+		edited := *order
+		edited.Pickup, edited.Edit = &event.Pickup{Location: "shop"}, true
+		records = tell(t, s.rig, "order.placed", &edited).Records
+		deliverUntil("pickup", "order.changed")
+		loss := &event.StockAdjusted{SKU: "A", Location: "shop", Quantity: -1}
+		records = append(records, tell(t, s.rig, "stock.adjusted", loss).Records...)
+		deliverUntil("delivery", "allocation.released")
 	}
 }
