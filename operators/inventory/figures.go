@@ -123,7 +123,7 @@ func (tx *txn) describeLevel(sh *shelf) (key string, level *event.StockLevel) {
 	}
 	e := tx.levels.New()
 	row.fillLevel(sku, e)
-	tx.o.anticipateShortfall(tx.c, e)
+	tx.o.openRanking().anticipateShortfall(tx.c, e)
 	return tx.keys.New(appendRecordKey(make([]byte, 0, 96), sku, sh.at)), e
 }
 

@@ -147,9 +147,9 @@ type Operator struct {
 	LevelDeleted operators.Out[operators.Tombstone] `name:"stock.level_deleted" topic:"stock-levels" since:"feature.StateTopics"`
 
 	// For shortfalls.
-	HoldRanked   operators.In[event.HoldRanked]     `name:"hold.ranked" call:"rankHold" since:"feature.ShortfallRanks"`
+	HoldRanked   operators.In[event.HoldRanked]     `name:"hold.ranked" call:"openRanking().rankHold" since:"feature.ShortfallRanks"`
 	AskRank      operators.Out[event.RankRequested] `name:"rank.asked" since:"feature.ShortfallRanks"` // key order
-	RankAnswered operators.In[event.RankAnswered]   `name:"rank.answered" call:"takeRank" since:"feature.ShortfallRanks"`
+	RankAnswered operators.In[event.RankAnswered]   `name:"rank.answered" call:"openRanking().takeRank" since:"feature.ShortfallRanks"`
 	rankWaits    operators.Table[RankWait]          `name:"rank_waits" rows:"MaxShelves"` // as shelves
 
 	// For parcels to pickup stores; see parcels.go and parcelcounts.go.

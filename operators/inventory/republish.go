@@ -47,7 +47,7 @@ func (t *levelTopic) republishLevels(c operators.Context, from string, limit int
 	for _, stored := range shelves {
 		key, level := RecordKey(c.Key(), stored.place()), new(event.StockLevel)
 		stored.fillLevel(c.Key(), level)
-		o.anticipateShortfall(c, level)
+		o.openRanking().anticipateShortfall(c, level)
 		if stored.LevelNumber == 0 { // the engine numbers its records
 			o.Level.Emit(c, key, level)
 			continue

@@ -9,12 +9,6 @@ import (
 	"anabranch.dev/operators/hold"
 )
 
-// rankHold records how much an order would lose in a shortfall. It changes no shelf.
-func (o *Operator) rankHold(c operators.Context, e *event.HoldRanked) error {
-	o.book.RankHold(c, e)
-	return nil
-}
-
 // reclaimer revokes reservations whose units are gone.
 type reclaimer struct{ *txn }
 
@@ -113,5 +107,5 @@ func (rc reclaimer) countElsewhere(location string, wanted int64) (units int64) 
 // see [hold.Book.ReclaimUnits].
 func (rc reclaimer) mayStayOverbooked(s *Shelf) bool {
 	return rc.c.Level() >= feature.ShortfallRanks &&
-		(s.Marks.Reserved-s.Marks.Undecided <= s.OnHand || rc.o.awaitsRanks(rc.c, s.place()))
+		(s.Marks.Reserved-s.Marks.Undecided <= s.OnHand || rc.o.openRanking().awaitsRanks(rc.c, s.place()))
 }

@@ -144,9 +144,9 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.VariantAnswered = operators.On(d, "variant.answered", o.openEnquiries().addVariantAnswer)
 	o.Styles = operators.Reads[reference.Item](d, "styles")
 	o.styleEnquiries = operators.Keeps[StyleEnquiry](d, "style_enquiries", operators.Lifetime(styleEnquiryKept))
-	o.HoldRanked = operators.On(d, "hold.ranked", o.rankHold)
+	o.HoldRanked = operators.On(d, "hold.ranked", o.openRanking().rankHold)
 	o.HoldRanked.Since = feature.ShortfallRanks
-	o.RankAnswered = operators.On(d, "rank.answered", o.takeRank)
+	o.RankAnswered = operators.On(d, "rank.answered", o.openRanking().takeRank)
 	o.RankAnswered.Since = feature.ShortfallRanks
 	o.rankWaits = operators.Keeps[RankWait](d, "rank_waits", operators.MaxRows(MaxShelves))
 	o.parcels = operators.Keeps[ParcelLink](d, "parcel_links", operators.Lifetime(TransferKept))

@@ -67,9 +67,10 @@ type Allocation struct {
 	consigned operators.Table[consignedGoods]         `name:"consigned" lifetime:"Lifetime"`
 
 	// For shortfalls.
-	RankStock  operators.Out[event.HoldRanked]   `name:"hold.ranked" since:"feature.ShortfallRanks"`
-	RankAsked  operators.In[event.RankRequested] `name:"rank.asked" call:"answerRank" answer:"AnswerRank" refuse:"refuseRank" since:"feature.ShortfallRanks"`
-	AnswerRank operators.Out[event.RankAnswered] `name:"rank.answered" since:"feature.ShortfallRanks"` // key SKU
+	RankStock     operators.Out[event.HoldRanked]   `name:"hold.ranked" since:"feature.ShortfallRanks"`
+	RankAsked     operators.In[event.RankRequested] `name:"rank.asked" call:"rankResponder.answerRank" answer:"AnswerRank" refuse:"refuseRank" since:"feature.ShortfallRanks"`
+	AnswerRank    operators.Out[event.RankAnswered] `name:"rank.answered" since:"feature.ShortfallRanks"` // key SKU
+	rankResponder rankResponder
 
 	// With the capacities.
 	CapacityAnswered operators.In[event.AvailabilityAnswered]   `name:"capacity.answered" call:"takeCapacityAnswer"`

@@ -14,6 +14,7 @@ import (
 
 // declareMore binds the parts that need no open order. [Allocation.Declare] calls it once the ports are declared.
 func (o *Allocation) declareMore(*operators.Declaration) {
+	o.rankResponder.allocation = o
 	isDecided := func(r operators.Reader) bool {
 		head := o.heads.Stored(r, orderrow.HeadKey)
 		return head != nil && head.Expand().Phase == orderrow.Decided

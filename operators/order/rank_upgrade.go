@@ -8,14 +8,17 @@ import (
 	"anabranch.dev/operators/event"
 )
 
+// rankResponder handles the requests of SKUs for ranks.
+type rankResponder struct{ allocation *Allocation }
+
 // answerRank tells an SKU the ranks of a claim from before the upgrade. The answer does not wait for a decision that is
 // under way, because that decision may itself wait for the SKU. An order that is no longer stored sends no ranks.
-func (o *Allocation) answerRank(c operators.Context, e *event.RankRequested) error {
+func (r *rankResponder) answerRank(c operators.Context, e *event.RankRequested) error {
 	answer := &event.RankAnswered{Request: *e}
-	if order, isKnown := o.openOrder(c); isKnown {
+	if order, isKnown := r.allocation.openOrder(c); isKnown {
 		answer.Ranks = order.ranker.listOldRanks(e.SKU, e.Attempt)
 	}
-	o.AnswerRank.Emit(c, e.SKU, answer)
+	r.allocation.AnswerRank.Emit(c, e.SKU, answer)
 	return nil
 }
 
@@ -27,7 +30,8 @@ func refuseRank(e *event.RankRequested, _ string) (key string, answer *event.Ran
 // listOldRanks derives the ranks of a claim from the order's rows.
 func (rk *ranker) listOldRanks(sku string, attempt int64) (ranks []event.HoldRank) {
 	isPicked := map[string]bool{} // by location
-	for _, d := range rk.rows.ListDemands(nil, sku) { // a decision that is under way holds only unpicked units
+	// A decision that is under way holds only unpicked units.
+	for _, d := range rk.rows.ListDemands(nil, sku) {
 		for _, p := range d.Held {
 			if p.Attempt == attempt {
 				isPicked[p.Location] = false

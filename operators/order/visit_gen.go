@@ -137,7 +137,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.BackorderSupplied = operators.On(d, "backorder.ready", o.handleSupply)
 	o.Deletions = operators.Reads[reference.Deletion](d, "deleted_locations")
 	o.consigned = operators.Keeps[consignedGoods](d, "consigned", operators.Lifetime(Lifetime))
-	o.RankAsked = operators.OnRequest(d, "rank.asked", o.answerRank, o.AnswerRank, refuseRank)
+	o.RankAsked = operators.OnRequest(d, "rank.asked", o.rankResponder.answerRank, o.AnswerRank, refuseRank)
 	o.RankAsked.Since = feature.ShortfallRanks
 	o.CapacityAnswered = operators.On(d, "capacity.answered", o.takeCapacityAnswer)
 	o.CapacityHeld = operators.On(d, "capacity.hold.answered", o.takeCapacityHold)

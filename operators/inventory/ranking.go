@@ -7,6 +7,17 @@ import (
 	"anabranch.dev/state"
 )
 
+// ranking receives the ranks of claims, which decide who loses units in a shortfall.
+type ranking struct{ o *Operator }
+
+func (o *Operator) openRanking() ranking { return ranking{o} }
+
+// rankHold records how much an order would lose in a shortfall. It changes no shelf.
+func (rk ranking) rankHold(c operators.Context, e *event.HoldRanked) error {
+	rk.o.book.RankHold(c, e)
+	return nil
+}
+
 // RankWait exists while a shelf's shortfall finds out the ranks of claims from before an upgrade.
 // Until then, the shelf has more units reserved than on hand.
 type RankWait struct {
@@ -41,7 +52,8 @@ func (rc reclaimer) postponeRequests(sh *shelf) {
 }
 
 // takeRank continues the shortfall that has asked for the rank.
-func (o *Operator) takeRank(c operators.Context, e *event.RankAnswered) error {
+func (rk ranking) takeRank(c operators.Context, e *event.RankAnswered) error {
+	o := rk.o
 	o.book.RankOldClaim(c, e)
 	at := hold.Place{Location: e.Request.Location, Pool: e.Request.Pool}
 	wait, isWaiting := o.rankWaits.Get(c, at.Key())
@@ -70,19 +82,19 @@ func (rc reclaimer) continueRankWait(sh *shelf) bool {
 
 // endRankWait leaves the timer of the retry, which then finds nothing to do.
 func (rc reclaimer) endRankWait(sh *shelf) {
-	if rc.o.awaitsRanks(rc.c, sh.at) {
+	if rc.o.openRanking().awaitsRanks(rc.c, sh.at) {
 		rc.o.rankWaits.Delete(rc.c, sh.at.Key())
 	}
 }
 
-func (o *Operator) awaitsRanks(r operators.Reader, at hold.Place) bool {
-	return o.rankWaits.HasRows(r) && o.rankWaits.Stored(r, at.Key()) != nil
+func (rk ranking) awaitsRanks(r operators.Reader, at hold.Place) bool {
+	return rk.o.rankWaits.HasRows(r) && rk.o.rankWaits.Stored(r, at.Key()) != nil
 }
 
 // anticipateShortfall publishes a waiting shelf as it will be. The units are certain to be taken back, and only the
 // losing orders are still open.
-func (o *Operator) anticipateShortfall(r operators.Reader, level *event.StockLevel) {
-	if level.Reserved > level.OnHand && o.awaitsRanks(r, hold.Place{Location: level.Location, Pool: level.Pool}) {
+func (rk ranking) anticipateShortfall(r operators.Reader, level *event.StockLevel) {
+	if level.Reserved > level.OnHand && rk.awaitsRanks(r, hold.Place{Location: level.Location, Pool: level.Pool}) {
 		level.Reserved = level.OnHand
 	}
 }
