@@ -8,9 +8,12 @@ import (
 
 // Shortfall says how many reserved units are missing at a place.
 type Shortfall struct {
-	At        Place
-	Units     int64
-	Elsewhere int64 // how many units other locations could promise instead
+	At    Place
+	Units int64
+
+	// CountElsewhere returns how many of the wanted units other locations could promise instead.
+	CountElsewhere func(location string, wanted int64) int64
+	elsewhere      int64 // those of them that no losing order has used up
 
 	// Unranked is set by [Book.ReclaimUnits] if claims from before an upgrade need [Book.RankOldClaim] first.
 	// No units are taken then, and each listed claim counts against the budget.
@@ -29,8 +32,12 @@ func (b *Book) ReclaimUnits(c operators.Context, r Resource, s *Shortfall, budge
 	if budget == 0 || !b.extendIndex(c) || isRanked && !b.rankOldRows(c, s.At) {
 		return 0
 	}
-	if s.Unranked = b.listUnranked(c, s.At, budget); len(s.Unranked) > 0 {
+	s.Unranked = b.listUnranked(c, s.At, budget)
+	if len(s.Unranked) > 0 {
 		return budget - len(s.Unranked)
+	}
+	if isRanked {
+		s.elsewhere = s.CountElsewhere(s.At.Location, s.Units)
 	}
 	for ; s.Units > 0 && budget > 0; budget-- {
 		key := firstClaim(c, b.decided, s.At)
@@ -49,7 +56,7 @@ func (b *Book) ReclaimUnits(c operators.Context, r Resource, s *Shortfall, budge
 		for _, p := range lost {
 			s.Units -= p.Quantity
 			if rank != event.RankCart { // an order is sourced again before a cart
-				s.Elsewhere -= p.Quantity
+				s.elsewhere -= p.Quantity
 			}
 		}
 		fn(&before, lost)
@@ -61,7 +68,7 @@ func (b *Book) ReclaimUnits(c operators.Context, r Resource, s *Shortfall, budge
 // in the index of the place.
 func (b *Book) chooseLoser(c operators.Context, r Resource, s *Shortfall, first Claim) (loser Claim, units int64) {
 	loser = first
-	if lowest := first.findRank(s.At.Location); lowest != event.RankCart && s.Elsewhere <= 0 {
+	if lowest := first.findRank(s.At.Location); lowest != event.RankCart && s.elsewhere <= 0 {
 		// No order is known to have a replacement, so all unpicked orders lose the same, and the newest goes first.
 		for rank := lowest + 1; rank < event.RankPicking; rank++ {
 			if _, p := operators.Seek(c, b.decided, string(appendRankPrefix(s.At, rank)), ""); p != nil {

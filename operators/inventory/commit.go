@@ -135,8 +135,8 @@ func (tx *txn) serveQueues() {
 		}
 	}
 	for _, sh := range tx.shelves[reclaimed:] {
-		if sh.before.isOverbooked() && tx.c.Level() >= feature.SteppedShortfalls && !(reclaimer{tx}).continueRankWait(sh) {
-			sh.unfinished = true
+		if sh.before.isOverbooked() && tx.c.Level() >= feature.SteppedShortfalls {
+			reclaimer{tx}.postponeShortfall(sh)
 		}
 	}
 }

@@ -42,7 +42,7 @@ func (rc reclaimer) requestRanks(sh *shelf, claims []hold.Claim) {
 	}
 	wait := RankWait{Open: int64(len(claims)), RetryAt: rc.c.LogTime() + rankRetry}
 	rc.o.rankWaits.Set(rc.c, sh.at.Key(), wait)
-	rc.o.resumeSteps.Set(rc.c, sh.at.Key(), wait.RetryAt)
+	rc.scheduleRetry(sh, wait.RetryAt)
 }
 
 // postponeRequests lets the shelf wait for the next step.
@@ -67,17 +67,26 @@ func (rk ranking) takeRank(c operators.Context, e *event.RankAnswered) error {
 	return tx.commit()
 }
 
-// continueRankWait reports whether the shelf's shortfall still waits for answers.
-func (rc reclaimer) continueRankWait(sh *shelf) bool {
+// findOpenRequests reports whether the shelf's shortfall still waits for answers, and until when.
+func (rc reclaimer) findOpenRequests(sh *shelf) (retryAt state.Time, isOpen bool) {
 	if !rc.o.rankWaits.HasRows(rc.c) {
-		return false
+		return 0, false
 	}
 	wait, _ := rc.o.rankWaits.Get(rc.c, sh.at.Key())
-	if wait.Open == 0 || wait.RetryAt <= rc.c.LogTime() {
-		return false
+	return wait.RetryAt, wait.Open > 0 && wait.RetryAt > rc.c.LogTime()
+}
+
+func (rc reclaimer) scheduleRetry(sh *shelf, at state.Time) {
+	rc.o.resumeSteps.Set(rc.c, sh.at.Key(), at)
+}
+
+// postponeShortfall leaves the shelf's shortfall to the next step, or to the answers that it waits for.
+func (rc reclaimer) postponeShortfall(sh *shelf) {
+	if retryAt, isOpen := rc.findOpenRequests(sh); isOpen {
+		rc.scheduleRetry(sh, retryAt)
+		return
 	}
-	rc.o.resumeSteps.Set(rc.c, sh.at.Key(), wait.RetryAt) // other work on the shelf may have used up the timer
-	return true
+	sh.unfinished = true
 }
 
 // endRankWait leaves the timer of the retry, which then finds nothing to do.

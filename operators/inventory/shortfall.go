@@ -37,18 +37,17 @@ func (rc reclaimer) reclaimShelves() {
 	}
 	for i := 0; i < len(rc.shelves); i++ {
 		sh := rc.shelves[i]
-		s := hold.Shortfall{At: sh.at, Units: sh.row.Marks.Reserved - sh.row.OnHand}
+		s := hold.Shortfall{At: sh.at, Units: sh.row.Marks.Reserved - sh.row.OnHand, CountElsewhere: rc.countElsewhere}
 		if s.Units <= 0 {
 			rc.endRankWait(sh)
 			continue
 		}
-		if rc.continueRankWait(sh) {
+		if retryAt, isOpen := rc.findOpenRequests(sh); isOpen {
+			rc.scheduleRetry(sh, retryAt) // other work on the shelf may have used up the timer
 			continue
 		}
-		if budget > 0 && isRanked {
-			s.Elsewhere = rc.countElsewhere(sh.at.Location, s.Units)
-		}
-		switch budget = rc.o.book.ReclaimUnits(rc.c, rc.txn, &s, budget, noteLoss); {
+		budget = rc.o.book.ReclaimUnits(rc.c, rc.txn, &s, budget, noteLoss)
+		switch {
 		case len(s.Unranked) > 0:
 			needsRanks = true
 			rc.requestRanks(sh, s.Unranked)
