@@ -16,6 +16,9 @@ import (
 // usualSeeds take every path, and bring each policy together with each number of groups.
 const usualSeeds = 9
 
+// manySeeds take every path, wherever they begin.
+const manySeeds = 60
+
 var (
 	first    = flag.Uint64("first", 1, "the first seed")
 	seeds    = flag.Uint64("seeds", usualSeeds, "the number of seeds")
@@ -77,7 +80,7 @@ func TestBadDay(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Log(total.String())
-	if *first != 1 || *seeds < usualSeeds {
+	if *seeds < manySeeds && (*first != 1 || *seeds < usualSeeds) {
 		return
 	}
 	orders := int64(*seeds) * int64(*changing)
