@@ -140,7 +140,7 @@ func (s *stored) compareAnswers(t *testing.T, n *process.Node, want map[string]a
 	return faults
 }
 
-// fetchAnswer asks for a path below /v1, and waits for a report that is still being computed.
+// fetchAnswer asks for a path below /v1, and waits for a report or a list index that is still being computed.
 func fetchAnswer(t *testing.T, n *process.Node, path string) (answer map[string]any) {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+n.HTTP+"/v1/"+path, nil)
@@ -153,6 +153,10 @@ func fetchAnswer(t *testing.T, n *process.Node, path string) (answer map[string]
 			query := request.URL.Query()
 			query.Set("run", fmt.Sprint(answer["run"]))
 			request.URL.RawQuery = query.Encode()
+			return false
+		}
+		if status == http.StatusServiceUnavailable {
+			t.Logf("%s is unavailable: %v", path, answer["detail"])
 			return false
 		}
 		if status != http.StatusOK {
