@@ -27,9 +27,7 @@ func TestRestartWithFullLog(t *testing.T) {
 
 	n = release.StartServe(t, r.config)
 	ready(t, n)
-	if code := n.Terminate(); code != 0 {
-		t.Fatalf("exit code after SIGTERM = %d:\n%s", code, n.Output())
-	}
+	stopRelease(t, n)
 	stopped := r.saveData(t)
 
 	for how, saved := range map[string]string{"kill -9": killed, "an orderly stop": stopped} {

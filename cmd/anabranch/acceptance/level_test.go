@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -136,7 +137,8 @@ type rolling struct {
 	release      process.Build // that has formed it
 	releaseLevel int
 	customers    *customerFlow
-	logFrom      [3]int // by node: how much it had printed when it was refilled
+	logFrom      [3]int           // by node: how much it had printed when it was refilled
+	releaseNodes [3]*process.Node // by node: its latest process of the release
 }
 
 // thisBuild is the program under test.
@@ -150,7 +152,7 @@ func startRolling(t *testing.T, release process.Release, sections func(node int)
 	r.release, r.releaseLevel, r.patience = b, release.Level, process.Timeout
 	t.Cleanup(r.explain)
 	for i := range r.nodes {
-		r.nodes[i] = b.StartServe(t, r.configs[i])
+		r.startRelease(i)
 	}
 	if p := b.Start(t, "cluster", "init", "--addr", r.nodes[0].HTTP); p.AwaitExit() != 0 {
 		t.Fatalf("cluster init: %s", p.Output())
@@ -162,13 +164,40 @@ func startRolling(t *testing.T, release process.Release, sections func(node int)
 	return r
 }
 
+func (r *rolling) startRelease(i int) {
+	r.t.Helper()
+	r.nodes[i] = r.release.StartServe(r.t, r.configs[i])
+	r.releaseNodes[i] = r.nodes[i]
+}
+
+// closeRace matches the error of a state store that is closed while one of its readers is closing. Releases up to 0.4.0
+// have this race.
+var closeRace = regexp.MustCompile(
+	`(?m)^anabranch: group \d+: close state \S+: leaked (iterators|memtable reservation|snapshots)`)
+
+// stopRelease stops a node of a release. It accepts [closeRace], because users upgrade after such a stop too.
+func stopRelease(t *testing.T, n *process.Node) {
+	t.Helper()
+	switch code := n.Terminate(); {
+	case code == 1 && closeRace.MatchString(n.Stderr()):
+		t.Logf("the release has stopped with %q", closeRace.FindString(n.Stderr()))
+	case code != 0:
+		t.Fatalf("the release has stopped with exit code %d; want 0:\n%s", code, n.Output())
+	}
+}
+
 // stopNode ends a node in order. A replica that was replaced meanwhile would hide that
 // the builds differ.
 func (r *rolling) stopNode(i int) {
 	r.t.Helper()
 	n := r.nodes[i]
-	if code := n.Terminate(); code != 0 || strings.Contains(n.Output()[r.logFrom[i]:], "replica is being replaced") {
-		r.t.Fatalf("n%d: exit code %d; want 0, and no replica replaced:\n%s", i+1, code, n.Output())
+	if n == r.releaseNodes[i] {
+		stopRelease(r.t, n)
+	} else if code := n.Terminate(); code != 0 {
+		r.t.Fatalf("n%d: exit code %d; want 0:\n%s", i+1, code, n.Output())
+	}
+	if strings.Contains(n.Output()[r.logFrom[i]:], "replica is being replaced") {
+		r.t.Fatalf("n%d has replaced a replica:\n%s", i+1, n.Output())
 	}
 	r.nodes[i], r.logFrom[i] = nil, 0
 }
@@ -178,7 +207,7 @@ func (r *rolling) startAs(i int, b process.Build) {
 	if b == thisBuild {
 		r.start(i)
 	} else {
-		r.nodes[i] = b.StartServe(r.t, r.configs[i])
+		r.startRelease(i)
 	}
 	r.caughtUp(i)
 	r.decide(1)

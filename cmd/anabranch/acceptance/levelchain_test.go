@@ -29,9 +29,7 @@ func TestUpgradeOfLargeChain(t *testing.T) {
 	c.openStores()
 	c.wantServedBy("in 0.3.0", 1, chainStore(0))
 	for i, n := range c.fleet.nodes {
-		if code := n.Terminate(); code != 0 {
-			t.Fatalf("n%d: exit code %d:\n%s", i+1, code, n.Output())
-		}
+		stopRelease(t, n)
 		c.fleet.start(i)
 		c.fleet.caughtUp(i)
 	}
