@@ -170,10 +170,14 @@ func (r *rolling) startRelease(i int) {
 	r.releaseNodes[i] = r.nodes[i]
 }
 
-// closeRace matches the error of a state store that is closed while one of its readers is closing. Releases up to 0.4.0
-// have this race.
-var closeRace = regexp.MustCompile(
-	`(?m)^anabranch: group \d+: close state \S+: leaked (iterators|memtable reservation|snapshots)`)
+const (
+	leakError = `group \d+: close state \S+: leaked (iterators|memtable reservation|snapshots).*`
+	tableList = `L\d.*|  .*|` // follows "leaked iterators"
+)
+
+// closeRace matches the errors of state stores that are closed while a reader is closing, if no other error follows.
+// Releases up to 0.4.0 have this race.
+var closeRace = regexp.MustCompile(`(?m)^anabranch: ` + leakError + `(\n(` + leakError + `|` + tableList + `))*\z`)
 
 // stopRelease stops a node of a release. It accepts [closeRace], because users upgrade after such a stop too.
 func stopRelease(t *testing.T, n *process.Node) {
