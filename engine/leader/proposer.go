@@ -49,6 +49,7 @@ type Proposer struct {
 	proof        *core.Entry                // the entry that answers the last barrier
 	turn         int                        // counts entries, to rotate what goes first
 	nextTimer    state.Time
+	firingTimer  state.Time // what nextTimer was, while the oldest entry in flight fires it
 	heartbeat    state.Time // when the next one is due
 	hasAllInputs bool       // see [Proposer.SetInputsComplete]
 	lastProposed state.Time
@@ -156,7 +157,7 @@ func (p *Proposer) NextEntry(now state.Time) *core.Entry {
 	}
 	p.pace.noteProposal(e, events > 0, p.nextTimer != 0 && p.nextTimer <= e.Time)
 	if tick {
-		p.nextTimer = 0 // until the core names the next one
+		p.firingTimer, p.nextTimer = p.nextTimer, 0 // until the core names the next one
 	}
 	p.inFlight, p.reading = append(p.inFlight, e), p.reading+events
 	return e
@@ -222,6 +223,7 @@ func (p *Proposer) handleApplied(a Applied) (proof bool) {
 	p.level = max(p.level, a.Output.Level)
 	p.outgoing.level = p.level
 	p.nextTimer, p.records, p.bytes = a.NextTimer, a.OutboxRecords, a.OutboxBytes
+	p.firingTimer = 0
 	if len(p.inFlight) == 0 {
 		return false
 	}
@@ -275,6 +277,9 @@ func (p *Proposer) RequeueEntry(e *core.Entry) {
 		return
 	}
 	p.barrier = p.barrier || e == p.proof
+	if at == 0 && p.firingTimer != 0 {
+		p.nextTimer, p.firingTimer = p.firingTimer, 0
+	}
 	p.intake.merge.floor = p.clock.last
 	for i := range e.Items {
 		switch it := &e.Items[i]; {

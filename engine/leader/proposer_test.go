@@ -134,6 +134,23 @@ func TestProposerFailed(t *testing.T) {
 	}
 }
 
+// On an idle group, no other entry would fire the timer.
+func TestFailedEntryForTimerIsRepeated(t *testing.T) {
+	ten := newTestLeadership(func(_ *Config, s *Start) { s.NextTimer = sec(1) })
+	p := ten.Proposer
+	p.RequeueEntry(p.NextEntry(sec(1)))
+	if p.NextEntry(sec(2)) == nil {
+		t.Fatal("no entry fires the timer after the first has failed")
+	}
+	apply(ten, sec(2))
+
+	queueCommand(p, command("c"))
+	p.RequeueEntry(p.NextEntry(sec(3)))
+	if at := p.wakeAt(sec(3)); at != 0 {
+		t.Errorf("wakeAt = %v after the timer has fired; want 0", at)
+	}
+}
+
 func TestProposerQueuesAreBounded(t *testing.T) {
 	ten := newTestLeadership(func(cfg *Config, _ *Start) { cfg.Limits = Limits{QueueBytes: 1000} })
 	n := 0
