@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -168,26 +167,6 @@ func (r *rolling) startRelease(i int) {
 	r.t.Helper()
 	r.nodes[i] = r.release.StartServe(r.t, r.configs[i])
 	r.releaseNodes[i] = r.nodes[i]
-}
-
-const (
-	leakError = `group \d+: close state \S+: leaked (iterators|memtable reservation|snapshots).*`
-	tableList = `L\d.*|  .*|` // follows "leaked iterators"
-)
-
-// closeRace matches the errors of state stores that are closed while a reader is closing, if no other error follows.
-// Releases up to 0.4.0 have this race.
-var closeRace = regexp.MustCompile(`(?m)^anabranch: ` + leakError + `(\n(` + leakError + `|` + tableList + `))*\z`)
-
-// stopRelease stops a node of a release. It accepts [closeRace], because users upgrade after such a stop too.
-func stopRelease(t *testing.T, n *process.Node) {
-	t.Helper()
-	switch code := n.Terminate(); {
-	case code == 1 && closeRace.MatchString(n.Stderr()):
-		t.Logf("the release has stopped with %q", closeRace.FindString(n.Stderr()))
-	case code != 0:
-		t.Fatalf("the release has stopped with exit code %d; want 0:\n%s", code, n.Output())
-	}
 }
 
 // stopNode ends a node in order. A replica that was replaced meanwhile would hide that
