@@ -90,7 +90,7 @@ func (p *Proposer) gatherInputStatus(e *core.Entry, now state.Time) {
 		if c := s.takeGap(); c != nil {
 			e.Items = append(e.Items, core.Item{Control: c})
 		}
-		idle := s.isIdle(now)
+		idle := (all || changes) && s.isIdle(now) // isIdle scans the buffered marks, which a replay has many of
 		report := all || changes && idle != s.reportedIdle && !s.hasPending() && (due || !idle)
 		if changes && follows && p.intake.wasIdle(s) {
 			idle, report = true, !s.reportedIdle
