@@ -14,7 +14,6 @@ import (
 type MergeState struct {
 	leader.MergeState
 	Tenure uint64 // id of the leadership
-	Index  uint64 // last applied entry
 }
 
 // quietPatience is how long [Group.AdvanceMerge] waits for the group to become quiet.
@@ -52,7 +51,7 @@ func (lp *leadLoop) advanceAndWait(ctx context.Context, limit state.Time, patien
 }
 
 func (l *leadership) advanceMerge(limit state.Time) MergeState {
-	s := MergeState{l.machines.AdvanceMerge(limit), l.inbox.id, l.replica.applied.Load()}
+	s := MergeState{l.machines.AdvanceMerge(limit), l.inbox.id}
 	s.Quiet = s.Quiet && l.inputs.started
 	return s
 }

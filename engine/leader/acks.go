@@ -14,7 +14,7 @@ import (
 // each would double the log and its syncs, so they go along with the next entry that is proposed anyway.
 
 // laneAckWithin is how long a lane's acknowledgement waits for another entry. A watermark may wait for one at each of
-// its steps between groups.
+// its steps between groups. Under the replay clock, groups exchange no watermarks, so this limit does not apply.
 const laneAckWithin = 20 * state.Millisecond
 
 // hasAcks reports whether acknowledgements are queued that may enter the log.
@@ -28,7 +28,7 @@ func (p *Proposer) acksDue(now state.Time) bool {
 		return false
 	}
 	within := p.limits.AckWithin
-	if len(p.laneAcks) > 0 && !p.isHolding(now) {
+	if len(p.laneAcks) > 0 && !p.isHolding(now) && !p.replay {
 		within = min(within, laneAckWithin)
 	}
 	p.ackBy = earlierDeadline(p.ackBy, now+within)
@@ -36,13 +36,13 @@ func (p *Proposer) acksDue(now state.Time) bool {
 }
 
 // awaitsAcks reports whether something can't go on before the queued acknowledgements are applied. A pause and a
-// frozen shard wait for an empty outbox and empty lanes. Watermarks wait for lanes, and must keep up with a replay or a
+// frozen shard wait for an empty outbox and empty lanes. Watermarks wait for lanes, and must keep up with a
 // backlog, whose log time runs faster than the clock.
 func (p *Proposer) awaitsAcks(now state.Time) bool {
 	if p.paused || len(p.frozen) > 0 || len(p.acks) > 0 && p.isOutboxFull() {
 		return true
 	}
-	return len(p.laneAcks) > 0 && !p.isHolding(now) && (p.replay || p.pace.enabled && p.pace.isHeld())
+	return len(p.laneAcks) > 0 && !p.isHolding(now) && p.pace.enabled && p.pace.isHeld()
 }
 
 // acksPending reports whether Kafka's acknowledgements are queued or in flight.

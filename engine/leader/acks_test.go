@@ -35,9 +35,18 @@ func TestLaneAcksWaitForAnEntry(t *testing.T) {
 	expect(t, "entry when they are due", l.Proposer.NextEntry(due), "lane ack 1>9 through 2")
 }
 
+func TestReplayAdvancesBeforeLaneAcksAreLogged(t *testing.T) {
+	l := newAckedLeadership(func(cfg *Config, _ *Start) { cfg.Clock, cfg.Limited = core.ClockReplay, true })
+	expect(t, "entry at once", l.Proposer.NextEntry(sec(1)), "nothing")
+	if s := l.AdvanceMerge(sec(1)); !s.Quiet {
+		t.Errorf("AdvanceMerge = %+v; want a quiet group, because its messages are applied", s)
+	}
+	expect(t, "entry after the wall clock's limit", l.Proposer.NextEntry(sec(1)+laneAckWithin), "nothing")
+	expect(t, "entry when they are due", l.Proposer.NextEntry(sec(1)+100*state.Millisecond), "lane ack 1>9 through 2")
+}
+
 func TestAwaitedAcksGetAnEntryAtOnce(t *testing.T) {
 	for name, change := range map[string]func(*Config, *Start){
-		"replay":       func(cfg *Config, _ *Start) { cfg.Clock = core.ClockReplay },
 		"backlog":      func(cfg *Config, _ *Start) { cfg.Reads = true },
 		"pause":        func(_ *Config, s *Start) { s.Paused = true },
 		"frozen shard": func(_ *Config, s *Start) { s.Frozen = []state.Shard{1} },

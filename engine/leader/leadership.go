@@ -20,6 +20,7 @@ type Leadership struct {
 	deposed        bool
 	firstReadMarks laneEnds // the lanes when the first topics had been read
 	hasRead        bool
+	exchanges      uint64 // see [MergeState]
 }
 
 // New starts a leadership. Partitions are added to the intake afterwards.
@@ -147,6 +148,9 @@ func (t *Leadership) HandleApplied(a Applied) {
 	}
 	if t.deposed {
 		return
+	}
+	if len(a.Output.Lanes) > 0 || len(a.Output.Moved) > 0 {
+		t.exchanges++
 	}
 	t.applyShardChanges(a.Output.Moved)
 	proof := t.Proposer.handleApplied(a)

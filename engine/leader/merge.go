@@ -137,22 +137,25 @@ type MergeState struct {
 	Head  state.Time // log time of what comes next, an event or a timer
 	Known bool       // Head is known: no partition could still bring anything earlier
 	// Quiet means that nothing is queued, in flight or unacknowledged, and nothing more may
-	// pass.
+	// pass. Acknowledgements that this group has received need not be in its log yet.
 	Quiet bool
+	// Exchanges counts the entries of this leadership that have sent messages or moved a shard. No other entry can
+	// change another group's head.
+	Exchanges uint64
 }
 
 // AdvanceMerge lets the merge pass everything up to a log time, and returns its state. If all
-// groups are quiet twice in a row with no entry in between, nothing is in flight anywhere,
+// groups are quiet twice with no exchange in between, nothing is in flight anywhere,
 // and the limit may rise to the earliest head.
 func (t *Leadership) AdvanceMerge(limit state.Time) MergeState {
 	m, p := &t.Intake.merge, t.Proposer
 	m.limit = max(m.limit, limit)
-	var s MergeState
+	s := MergeState{Exchanges: t.exchanges}
 	s.Head, s.Known = m.headTime(t.Intake.sources)
 	if p.nextTimer != 0 {
 		s.Head = min(s.Head, p.nextTimer)
 	}
 	s.Quiet = s.Known && s.Head > m.limit && len(p.inFlight) == 0 && p.lanes.bytes == 0 && p.commands.bytes == 0 &&
-		len(p.laneAcks) == 0 && len(p.controls) == 0 && t.Lanes.Depth() == 0
+		len(p.controls) == 0 && t.Lanes.Depth() == 0
 	return s
 }

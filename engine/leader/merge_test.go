@@ -197,3 +197,21 @@ func TestMergeIsPure(t *testing.T) {
 		}
 	})
 }
+
+func TestExchangesCountWhatReachesOtherGroups(t *testing.T) {
+	for name, c := range map[string]struct {
+		output core.Output
+		want   uint64
+	}{
+		"local entry":      {core.Output{}, 0},
+		"received message": {core.Output{LaneAcks: []core.LaneAck{{From: 9, To: 1, Through: 1}}}, 0},
+		"sent message":     {core.Output{Lanes: []core.LaneOut{{From: 1, To: 9, Number: 1, Message: &core.Message{}}}}, 1},
+		"moved shard":      {core.Output{Moved: []core.ShardChange{{Shard: 1, Change: core.ShardLeft}}}, 1},
+	} {
+		l := replayTenure(0)
+		l.HandleApplied(Applied{Own: true, Output: &c.output})
+		if got := l.AdvanceMerge(0).Exchanges; got != c.want {
+			t.Errorf("%s: %d exchanges; want %d", name, got, c.want)
+		}
+	}
+}

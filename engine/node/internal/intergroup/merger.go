@@ -41,20 +41,26 @@ func (mg *Merger) Run(ctx context.Context) {
 	if mg.cfg.Clock != config.ClockReplay || mg.cfg.Groups == 1 {
 		return
 	}
+	var rounds mergeRounds
 	limit, pause := state.Time(0), mergeIdle
 	for wait.Sleep(ctx, pause) {
 		if mg.router.LeaderOf(0) != mg.cfg.ID {
 			limit, pause = 0, mergeIdle
 			continue
 		}
-		limit, pause = findNextLimit(limit, func() []advanceAnswer { return mg.advanceGroups(ctx, limit) })
+		limit, pause = rounds.findNextLimit(limit, func() []advanceAnswer { return mg.advanceGroups(ctx, limit) })
 	}
 }
 
-// findNextLimit asks all groups in rounds, each of which lets them advance to limit. It returns a new
-// limit once two rounds in a row find them quiet and unchanged.
-func findNextLimit(limit state.Time, askGroups func() []advanceAnswer) (next state.Time, pause time.Duration) {
-	var before []advanceAnswer
+// mergeRounds remembers the last round in which all groups were quiet.
+type mergeRounds struct{ quiet []advanceAnswer }
+
+// findNextLimit asks all groups in rounds, each of which lets them advance to limit. It returns a new limit once
+// all groups are quiet, and none has had an exchange since the last such round. All messages were then applied
+// before this round began, so no head is out of date. A step within one group, such as most timers, takes one round.
+func (r *mergeRounds) findNextLimit(
+	limit state.Time, askGroups func() []advanceAnswer,
+) (next state.Time, pause time.Duration) {
 	for {
 		answers := askGroups()
 		switch {
@@ -62,11 +68,15 @@ func findNextLimit(limit state.Time, askGroups func() []advanceAnswer) (next sta
 			return limit, mergeIdle
 		case slices.ContainsFunc(answers, func(a advanceAnswer) bool { return !a.Quiet }):
 			return limit, mergePause
-		case slices.Equal(before, answers):
+		case slices.EqualFunc(r.quiet, answers, hasSameExchanges):
 			return slices.MinFunc(answers, func(a, b advanceAnswer) int { return cmp.Compare(a.Head, b.Head) }).Head, 0
 		}
-		before = answers
+		r.quiet = answers
 	}
+}
+
+func hasSameExchanges(a, b advanceAnswer) bool {
+	return a.Leadership == b.Leadership && a.Exchanges == b.Exchanges
 }
 
 // advanceGroups calls all groups in parallel. It returns nil unless all answer.
@@ -98,7 +108,7 @@ func (mg *Merger) serveAdvance(ctx context.Context, q *advanceRequest) (*advance
 		if err == nil && !leads {
 			err = replica.ErrNotLeader
 		}
-		a = advanceAnswer{Leadership: s.Tenure, Index: s.Index, Head: s.Head, Known: s.Known, Quiet: s.Quiet}
+		a = advanceAnswer{Leadership: s.Tenure, Exchanges: s.Exchanges, Head: s.Head, Known: s.Known, Quiet: s.Quiet}
 		return err
 	})
 }
@@ -112,7 +122,7 @@ type advanceRequest struct {
 // advanceAnswer is a [group.MergeState] on the wire.
 type advanceAnswer struct {
 	Leadership uint64     `v:"tenure"`
-	Index      uint64     `v:"index"`
+	Exchanges  uint64     `v:"index"` // earlier releases send the last applied index, which rises with every exchange
 	Head       state.Time `v:"head"`
 	Known      bool       `v:"known"`
 	Quiet      bool       `v:"quiet"`

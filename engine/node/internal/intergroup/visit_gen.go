@@ -35,14 +35,14 @@ func (x *advanceRequest) Visit(v state.Visitor) {
 
 func (x *advanceAnswer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).Uint(x.Leadership).Uint(x.Index).Int(int64(x.Head)).Bool(x.Known).Bool(x.Quiet))
+		e.End(e.Fields(5).Uint(x.Leadership).Uint(x.Exchanges).Int(int64(x.Head)).Bool(x.Known).Bool(x.Quiet))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(5).Uint(&x.Leadership).Uint(&x.Index).Int((*int64)(&x.Head)).Bool(&x.Known).Bool(&x.Quiet)
+		d.Fields(5).Uint(&x.Leadership).Uint(&x.Exchanges).Int((*int64)(&x.Head)).Bool(&x.Known).Bool(&x.Quiet)
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(29)
 	} else {
 		v.Uint("tenure", &x.Leadership)
-		v.Uint("index", &x.Index)
+		v.Uint("index", &x.Exchanges)
 		v.Time("head", &x.Head)
 		v.Bool("known", &x.Known)
 		v.Bool("quiet", &x.Quiet)
