@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/state"
+	"anabranch.dev/state/codec"
 )
 
 func TestTimersFireInOrderBeforeMessages(t *testing.T) {
@@ -26,6 +27,33 @@ func TestTimersFireInOrderBeforeMessages(t *testing.T) {
 	}
 	if due := r.cores[0].NextTimer(); due != 0 && due < r.now {
 		t.Errorf("NextTimer = %d after all fired at %d", due, r.now)
+	}
+}
+
+func TestGroupsInLockstepStopAtEventTimers(t *testing.T) {
+	const groups = 2
+	r := newRig(t, groups)
+	p, tally := plan(t)
+	for g, store := range r.stores {
+		reopened, err := store.Reopen(core.Tables(p))
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.cores[g], err = core.New(core.Config{Plan: p, Codec: codec.New(), Shards: shards, Group: g, Groups: groups,
+			Incarnation: 1, Clock: core.ClockReplay, GroupOf: func(s state.Shard) int { return int(s) % groups }}, reopened)
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	r.tell(told{Key: "a", Do: "settle", Deep: int64(5 * state.Second)})
+	owner := r.groupOf("a")
+	r.now += 5 * state.Second
+	if got := r.cores[owner].NextTimer(); got != r.now {
+		t.Fatalf("NextTimer = %d; want %d", got, r.now)
+	}
+	r.apply(owner)
+	if next := r.cores[owner].NextTimer(); len(tally.observed) != 1 || next != 0 && next <= r.now {
+		t.Errorf("fired %v at %d, and NextTimer = %d; want one timer, and none still due", tally.observed, r.now, next)
 	}
 }
 

@@ -120,6 +120,20 @@ func (t *timers) nextLogClockDue() state.Time {
 	return duetime.Earlier(t.clocks[0].first, t.agenda.NextDue())
 }
 
+// nextUnorderedDue returns when the first event-clock timer of a stage that is not ordered is due under the replay
+// clock, or 0. Groups in lockstep stop there. Otherwise any later entry could fire it, even an acknowledgement.
+func (t *timers) nextUnorderedDue() (due state.Time) {
+	if t.watermarks.cfg.Clock != ClockReplay || t.watermarks.cfg.Groups == 1 {
+		return 0
+	}
+	for i := range t.clocks {
+		if c := &t.clocks[i]; c.stage != nil && !c.stage.Decl.Ordered {
+			due = duetime.Earlier(due, c.first)
+		}
+	}
+	return due
+}
+
 // mayHaveDue reports whether a reminder has come, or a clock has reached its bound. The index must be up to date.
 func (t *timers) mayHaveDue() bool {
 	if duetime.ComesBy(t.agenda.NextDue(), t.logTime) {

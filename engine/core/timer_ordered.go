@@ -30,7 +30,7 @@ import (
 const maxTimerSteps = 10_000
 
 // orderedLag keeps a stage's clock just short of the watermark, at which events are still expected.
-// Under the replay clock groups exchange no watermarks, but empty their lanes before log time
+// Under the replay clock groups exchange no watermarks, but apply all messages before log time
 // moves. So there each stage stays a microsecond behind the last, whose results then come in time.
 func (w *watermarks) orderedLag(s *topology.Stage) state.Time {
 	if w.cfg.Clock == ClockReplay {
