@@ -149,15 +149,13 @@ func (t *Leadership) HandleApplied(a Applied) {
 	if t.deposed {
 		return
 	}
-	if len(a.Output.Lanes) > 0 || len(a.Output.Moved) > 0 {
-		t.exchanges++
-	}
 	t.applyShardChanges(a.Output.Moved)
 	proof := t.Proposer.handleApplied(a)
 	t.Delivery.queueRecords(a.Output.Records)
 	t.Delivery.fillFor = chooseFillTime(t.Intake.countUnread(), t.Proposer.replay)
 	if out := a.Output.Lanes; len(out) > 0 {
 		t.Lanes.queueMessages(out, t.Proposer.pace.noteWork())
+		t.exchanges++
 	}
 	if p := t.Proposer; proof && t.Delivery.watch.lost && p.acksPending() {
 		p.barrier = true // acknowledgements of the lost progress must not hold the new offset back

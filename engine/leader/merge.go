@@ -139,8 +139,8 @@ type MergeState struct {
 	// Quiet means that nothing is queued, in flight or unacknowledged, and nothing more may
 	// pass. Acknowledgements that this group has received need not be in its log yet.
 	Quiet bool
-	// Exchanges counts the entries of this leadership that have sent messages or moved a shard. No other entry can
-	// change another group's head.
+	// Exchanges counts the entries of this leadership that have sent messages. No other entry can change another
+	// group's head, because shards do not move under the replay clock.
 	Exchanges uint64
 }
 

@@ -206,7 +206,6 @@ func TestExchangesCountWhatReachesOtherGroups(t *testing.T) {
 		"local entry":      {core.Output{}, 0},
 		"received message": {core.Output{LaneAcks: []core.LaneAck{{From: 9, To: 1, Through: 1}}}, 0},
 		"sent message":     {core.Output{Lanes: []core.LaneOut{{From: 1, To: 9, Number: 1, Message: &core.Message{}}}}, 1},
-		"moved shard":      {core.Output{Moved: []core.ShardChange{{Shard: 1, Change: core.ShardLeft}}}, 1},
 	} {
 		l := replayTenure(0)
 		l.HandleApplied(Applied{Own: true, Output: &c.output})
