@@ -55,6 +55,10 @@ func TestGroupsInLockstepStopAtEventTimers(t *testing.T) {
 	if next := r.cores[owner].NextTimer(); len(tally.observed) != 1 || next != 0 && next <= r.now {
 		t.Errorf("fired %v at %d, and NextTimer = %d; want one timer, and none still due", tally.observed, r.now, next)
 	}
+	r.tell(told{Key: "a", Do: "settle"})
+	if next := r.cores[owner].NextTimer(); next != 0 && next <= r.now {
+		t.Errorf("NextTimer = %d at %d; want that a timer for at once does not hold log time", next, r.now)
+	}
 }
 
 // More timers are due than a step of going live takes. One that is set for at once does not wait behind them either.
