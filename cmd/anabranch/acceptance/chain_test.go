@@ -33,3 +33,17 @@ func TestSampleChain(t *testing.T) {
 		}
 	}
 }
+
+// With --quiet, the sample shop still learns of the decisions that are not printed.
+func TestQuietSampleShopShips(t *testing.T) {
+	t.Parallel()
+	tier.Require(t, tier.CI) // starts a process
+	dev := process.StartDev(t, "--quiet", "--durability", "memory", "--kafka-port", "0")
+	dev.AwaitOutput(`(first decision)`) // it is printed, so it is decoded in any case
+	dev.Submit(envelope("order.placed", "later") + `"order":"later","channel":"own_online","location":"web",` +
+		`"currency":"CNY","lines":[{"line":1,"sku":"glasses-0","quantity":1,"unit_price":"10.00"}]}`)
+	process.WaitUntil(t, process.Timeout, "the order's shipment", func() bool {
+		var order struct{ Lines []struct{ Shipped int } }
+		return dev.Get("/v1/orders/later", &order) == nil && len(order.Lines) == 1 && order.Lines[0].Shipped == 1
+	})
+}

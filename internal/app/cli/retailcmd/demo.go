@@ -96,8 +96,11 @@ func newDemo(env runcmd.DemoEnv, stores int) (demo *runcmd.Demo, err error) {
 	}
 	screen := newScreen(env.Out, env.Quiet)
 	demo.HandleRecord = func(value []byte) error {
-		if env.Quiet && !screen.first && shop == nil {
-			return runcmd.ErrSeenEnough
+		if env.Quiet && !screen.first {
+			if shop == nil {
+				return runcmd.ErrSeenEnough
+			}
+			return passToShop(shop, value)
 		}
 		switch printed, err := screen.printFormatted(value); {
 		case err == nil && printed && shop != nil:
@@ -252,6 +255,26 @@ func retryRequest(ctx context.Context, request func() error) error {
 	}
 }
 
+// passToShop handles a record that is not printed. It decodes only the types to which the shop reacts.
+func passToShop(shop *sample.Shop, value []byte) error {
+	var head struct{ Type string }
+	if err := json.Unmarshal(value, &head); err != nil {
+		return err
+	}
+	if head.Type == typeGranted {
+		return passGrant(shop, value)
+	}
+	if shopReactions[head.Type] == nil {
+		return nil
+	}
+	var r outputRecord
+	if err := json.Unmarshal(value, &r); err != nil {
+		return err
+	}
+	notifyShop(shop, &r)
+	return nil
+}
+
 // passGrant gives the shop a coupon's code, if the record is a grant.
 func passGrant(shop *sample.Shop, value []byte) error {
 	var r struct {
@@ -265,17 +288,25 @@ func passGrant(shop *sample.Shop, value []byte) error {
 	return err
 }
 
+// shopReactions has the shop's reaction to each type of [outputRecord].
+var shopReactions = map[string]func(*sample.Shop, *outputRecord){
+	typeReleased: func(shop *sample.Shop, r *outputRecord) { shop.HandleRelease(r.Order) },
+	typeDecided:  passDecision,
+	typeFailed:   passDecision,
+	typeOffered:  func(shop *sample.Shop, r *outputRecord) { shop.HandleOffer(r.ID, r.To.Staff, r.Causes) },
+}
+
 func notifyShop(shop *sample.Shop, r *outputRecord) {
-	switch r.Type {
-	case typeReleased:
-		shop.HandleRelease(r.Order)
-	case typeDecided, typeFailed:
-		if slices.ContainsFunc(r.Deliveries, func(d answer[event.Delivery]) bool { return d.value.ReadyAt > 0 && !d.value.Backordered }) {
-			shop.HandlePickup(r.Order, r.Attempt)
-		} else {
-			shop.HandleDecision(r.Order, r.Attempt, r.listLines())
-		}
-	case typeOffered:
-		shop.HandleOffer(r.ID, r.To.Staff, r.Causes)
+	if react := shopReactions[r.Type]; react != nil {
+		react(shop, r)
+	}
+}
+
+func passDecision(shop *sample.Shop, r *outputRecord) {
+	isPickup := func(d answer[event.Delivery]) bool { return d.value.ReadyAt > 0 && !d.value.Backordered }
+	if slices.ContainsFunc(r.Deliveries, isPickup) {
+		shop.HandlePickup(r.Order, r.Attempt)
+	} else {
+		shop.HandleDecision(r.Order, r.Attempt, r.listLines())
 	}
 }
