@@ -57,6 +57,7 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 	}()
 	t.beginEntry(index)
 	c.timers.leftOverdue = false
+	onlyTimers := false
 	if c.level.acceptEntry(e) {
 		if e.Level >= feature.Blocks && !t.inBlocks {
 			c.outbox.beginBlocks()
@@ -72,7 +73,8 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 		}
 		// Timers fire before every message, and here only if there was none. An extra pass
 		// would make the state depend on how the log is cut into entries.
-		if t.messageCount == 0 && !c.scheduler.paused && (t.cfg.Clock == ClockWall || e.Time != 0) {
+		onlyTimers = t.messageCount == 0 && !c.scheduler.paused && (t.cfg.Clock == ClockWall || e.Time != 0)
+		if onlyTimers {
 			c.scheduler.fireDueTimers()
 		}
 		c.scheduler.fireOrderedTimers() // their results must precede the announcement of watermarks
@@ -90,6 +92,9 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 	c.outcomes.flushCounters()
 	c.watermarks.flushAndAnnounce()
 	c.commitEntry()
+	if onlyTimers {
+		c.scheduler.countStall()
+	}
 	t.meter.EndMessage()
 	t.out.Peak.Include(&t.meter.Peak)
 	t.out.Messages += int(t.messageCount)

@@ -168,8 +168,14 @@ func (o *tally) woken(c operators.Context, id string) error {
 	return nil
 }
 
+// restlessKey's event-clock timer sets itself again for at once.
+const restlessKey = "restless"
+
 func (o *tally) settled(c operators.Context, id string) error {
 	o.observed = append(o.observed, fmt.Sprintf("%s/%s settled", c.Key(), id))
+	if c.Key() == restlessKey {
+		o.settle.Set(c, id, c.EventTime())
+	}
 	return nil
 }
 

@@ -27,6 +27,8 @@ type scheduler struct {
 	paused  bool        // see pause.go
 	message Message     // reused by deliverTimer
 	pass    orderedPass // reused by drainStage
+
+	stalledPasses int // see [scheduler.countStall]
 }
 
 // maxCatchUpPasses stops catchUp when timers keep setting timers that are due at once.
@@ -58,6 +60,20 @@ func (s *scheduler) fireDueTimers() (worked bool) {
 	}
 	return worked
 }
+
+// countStall follows an entry that ran a pass without a message. It counts how many such passes in a row have left a
+// timer due, at which groups in lockstep stop. The count changes no row, so replicas may differ in it.
+func (s *scheduler) countStall() {
+	if duetime.ComesBy(s.timers.nextUnorderedDue(false), s.logTime) {
+		s.stalledPasses++
+	} else {
+		s.stalledPasses = 0
+	}
+}
+
+// isStalled reports whether a timer keeps setting itself for at once. Groups in lockstep must then pass it, or log
+// time would stop for ever.
+func (s *scheduler) isStalled() bool { return s.stalledPasses >= maxCatchUpPasses }
 
 // catchUp runs passes until nothing is due.
 func (s *scheduler) catchUp() {

@@ -30,10 +30,12 @@ func TestTimersFireInOrderBeforeMessages(t *testing.T) {
 	}
 }
 
-func TestGroupsInLockstepStopAtEventTimers(t *testing.T) {
+// newLockstepRig returns two groups under the replay clock.
+func newLockstepRig(t *testing.T) *rig {
 	const groups = 2
 	r := newRig(t, groups)
 	p, tally := plan(t)
+	r.tally = tally
 	for g, store := range r.stores {
 		reopened, err := store.Reopen(core.Tables(p))
 		if err != nil {
@@ -45,19 +47,41 @@ func TestGroupsInLockstepStopAtEventTimers(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	r.tell(told{Key: "a", Do: "settle", Deep: int64(5 * state.Second)})
-	owner := r.groupOf("a")
-	r.now += 5 * state.Second
-	if got := r.cores[owner].NextTimer(); got != r.now {
-		t.Fatalf("NextTimer = %d; want %d", got, r.now)
+	return r
+}
+
+func TestGroupsInLockstepStopAtEventTimers(t *testing.T) {
+	for _, delay := range []state.Time{0, 5 * state.Second} {
+		r := newLockstepRig(t)
+		r.tell(told{Key: "a", Do: "settle", Deep: int64(delay)})
+		owner := r.groupOf("a")
+		r.now += delay
+		if got := r.cores[owner].NextTimer(); got != r.now {
+			t.Fatalf("delay %d: NextTimer = %d; want %d", delay, got, r.now)
+		}
+		r.apply(owner)
+		if next := r.cores[owner].NextTimer(); len(r.tally.observed) != 1 || next != 0 && next <= r.now {
+			t.Errorf("delay %d: fired %v at %d, and NextTimer = %d; want one timer, and none still due",
+				delay, r.tally.observed, r.now, next)
+		}
 	}
-	r.apply(owner)
-	if next := r.cores[owner].NextTimer(); len(tally.observed) != 1 || next != 0 && next <= r.now {
-		t.Errorf("fired %v at %d, and NextTimer = %d; want one timer, and none still due", tally.observed, r.now, next)
+}
+
+func TestGroupsInLockstepPassAnEndlessTimer(t *testing.T) {
+	r := newLockstepRig(t)
+	r.tell(told{Key: restlessKey, Do: "settle"})
+	owner := r.groupOf(restlessKey)
+	isHeld := func() bool {
+		next := r.cores[owner].NextTimer()
+		return next != 0 && next <= r.now
 	}
-	r.tell(told{Key: "a", Do: "settle"})
-	if next := r.cores[owner].NextTimer(); next != 0 && next <= r.now {
-		t.Errorf("NextTimer = %d at %d; want that a timer for at once does not hold log time", next, r.now)
+	for range 2000 {
+		if isHeld() {
+			r.apply(owner)
+		}
+	}
+	if fired := len(r.tally.observed); fired != 1000 || isHeld() {
+		t.Errorf("fired %d times, and holds log time: %t; want 1000 times, and false", fired, isHeld())
 	}
 }
 

@@ -39,7 +39,8 @@ func (c *Core) NextTimer() state.Time {
 		return c.txn.logTime
 	}
 	timer := duetime.Earlier(c.timers.nextLogClockDue(), c.timers.nextOrderedDue())
-	timer = duetime.Earlier(timer, duetime.Earlier(c.timers.nextUnorderedDue(), c.outbox.copies.nextDue()))
+	timer = duetime.Earlier(timer, c.timers.nextUnorderedDue(c.scheduler.isStalled()))
+	timer = duetime.Earlier(timer, c.outbox.copies.nextDue())
 	return duetime.Earlier(timer, duetime.Earlier(c.conflater.nextTick(), c.erasures.search.nextDue()))
 }
 

@@ -122,13 +122,13 @@ func (t *timers) nextLogClockDue() state.Time {
 
 // nextUnorderedDue returns when the first event-clock timer of a stage that is not ordered is due under the replay
 // clock, or 0. Groups in lockstep stop there. Otherwise any later entry could fire it, even an acknowledgement.
-// A timer that is due already does not count: one that sets itself for at once would stop log time for ever.
-func (t *timers) nextUnorderedDue() (due state.Time) {
+// With skipDue, stages that have a due timer do not count.
+func (t *timers) nextUnorderedDue(skipDue bool) (due state.Time) {
 	if t.watermarks.cfg.Clock != ClockReplay || t.watermarks.cfg.Groups == 1 {
 		return 0
 	}
 	for i := range t.clocks {
-		if c := &t.clocks[i]; c.stage != nil && !c.stage.Decl.Ordered && c.first > t.logTime {
+		if c := &t.clocks[i]; c.stage != nil && !c.stage.Decl.Ordered && (!skipDue || c.first > t.logTime) {
 			due = duetime.Earlier(due, c.first)
 		}
 	}
