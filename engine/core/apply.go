@@ -57,12 +57,12 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 	}()
 	t.beginEntry(index)
 	c.timers.leftOverdue = false
-	onlyTimers := false
 	if c.level.acceptEntry(e) {
 		if e.Level >= feature.Blocks && !t.inBlocks {
 			c.outbox.beginBlocks()
 		}
 		c.watermarks.resumeOrderedClocks()
+		c.scheduler.endStall(e.Time)
 		t.advanceLogTime(e.Time)
 		t.present, t.reached = e.Present, e.Reached
 		if store, ok := t.store.(state.Prefetcher); ok && store.HasColdRows() && c.timers.goingLive == nil {
@@ -73,8 +73,8 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 		}
 		// Timers fire before every message, and here only if there was none. An extra pass
 		// would make the state depend on how the log is cut into entries.
-		onlyTimers = t.messageCount == 0 && !c.scheduler.paused && (t.cfg.Clock == ClockWall || e.Time != 0)
-		if onlyTimers {
+		if t.messageCount == 0 && !c.scheduler.paused && (t.cfg.Clock == ClockWall || e.Time != 0) {
+			c.scheduler.countStall()
 			c.scheduler.fireDueTimers()
 		}
 		c.scheduler.fireOrderedTimers() // their results must precede the announcement of watermarks
@@ -92,9 +92,6 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 	c.outcomes.flushCounters()
 	c.watermarks.flushAndAnnounce()
 	c.commitEntry()
-	if onlyTimers {
-		c.scheduler.countStall()
-	}
 	t.meter.EndMessage()
 	t.out.Peak.Include(&t.meter.Peak)
 	t.out.Messages += int(t.messageCount)

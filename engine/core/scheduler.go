@@ -61,18 +61,27 @@ func (s *scheduler) fireDueTimers() (worked bool) {
 	return worked
 }
 
-// countStall follows an entry that ran a pass without a message. It counts how many such passes in a row have left a
-// timer due, at which groups in lockstep stop. The count changes no row, so replicas may differ in it.
+// countStall precedes the pass of an entry without messages. It counts the pass if groups in lockstep wait for it.
+// The count changes no row, so replicas may differ in it.
 func (s *scheduler) countStall() {
-	if duetime.ComesBy(s.timers.nextUnorderedDue(false), s.logTime) {
+	if s.hasUnorderedDue() {
 		s.stalledPasses++
-	} else {
+	}
+}
+
+// endStall resets the count if an entry moves log time and leaves no due timer behind.
+func (s *scheduler) endStall(entryTime state.Time) {
+	if s.stalledPasses > 0 && entryTime > s.logTime && !s.hasUnorderedDue() {
 		s.stalledPasses = 0
 	}
 }
 
-// isStalled reports whether a timer keeps setting itself for at once. Groups in lockstep must then pass it, or log
-// time would stop for ever.
+func (s *scheduler) hasUnorderedDue() bool {
+	return duetime.ComesBy(s.timers.nextUnorderedDue(false), s.logTime)
+}
+
+// isStalled reports whether a timer keeps being set for at once. Groups in lockstep must then pass it, or log time
+// would stop for ever.
 func (s *scheduler) isStalled() bool { return s.stalledPasses >= maxCatchUpPasses }
 
 // catchUp runs passes until nothing is due.

@@ -67,21 +67,46 @@ func TestGroupsInLockstepStopAtEventTimers(t *testing.T) {
 	}
 }
 
-func TestGroupsInLockstepPassAnEndlessTimer(t *testing.T) {
+// holdsLogTime reports whether a key's group needs an entry before log time may move.
+func (r *rig) holdsLogTime(key string) bool {
+	next := r.cores[r.groupOf(key)].NextTimer()
+	return next != 0 && next <= r.now
+}
+
+// fireWhileHeld applies the entries that a key's group needs, and calls between after each. It gives up after 2,000.
+func (r *rig) fireWhileHeld(key string, between func()) {
+	for n := 0; n < 2000 && r.holdsLogTime(key); n++ {
+		r.apply(r.groupOf(key))
+		between()
+	}
+}
+
+func TestGroupsInLockstepPassATimerThatSetsItself(t *testing.T) {
 	r := newLockstepRig(t)
 	r.tell(told{Key: restlessKey, Do: "settle"})
-	owner := r.groupOf(restlessKey)
-	isHeld := func() bool {
-		next := r.cores[owner].NextTimer()
-		return next != 0 && next <= r.now
+	r.fireWhileHeld(restlessKey, func() {})
+	if fired := len(r.tally.observed); fired != 1000 {
+		t.Errorf("the timer fired %d times before log time could move; want 1000", fired)
 	}
-	for range 2000 {
-		if isHeld() {
-			r.apply(owner)
-		}
+	r.now += state.Second
+	if r.apply(r.groupOf(restlessKey)); r.holdsLogTime(restlessKey) {
+		t.Error("the timer holds the next log time too")
 	}
-	if fired := len(r.tally.observed); fired != 1000 || isHeld() {
-		t.Errorf("fired %d times, and holds log time: %t; want 1000 times, and false", fired, isHeld())
+}
+
+func TestGroupsInLockstepPassATimerThatMessagesKeepSetting(t *testing.T) {
+	r := newLockstepRig(t)
+	setTimer := func() { r.tell(told{Key: "a", Do: "settle"}) }
+	setTimer()
+	r.fireWhileHeld("a", setTimer)
+	if fired := len(r.tally.observed); fired != 1000 {
+		t.Errorf("the timer fired %d times before log time could move; want 1000", fired)
+	}
+	r.now += state.Second
+	r.tell(told{Key: "a"})
+	r.now += state.Second
+	if setTimer(); !r.holdsLogTime("a") {
+		t.Error("an ordinary timer is passed after the endless one has ended")
 	}
 }
 
