@@ -31,7 +31,7 @@ type scheduler struct {
 	stalledPasses int // see [scheduler.countStall]
 }
 
-// maxCatchUpPasses stops catchUp when timers keep setting timers that are due at once.
+// maxCatchUpPasses stops catchUp, and a replay's wait (see isStalled), when timers keep being set for at once.
 const maxCatchUpPasses = 1000
 
 // nextMessage fires the due timers, then begins a message.
